@@ -13,7 +13,13 @@ import {
 } from '../entries/index.ts';
 import type { RecordBody, SignedRecord } from '../entries/types.ts';
 import { createView } from '../ownership/index.ts';
-import { all, by, follow, network, picture } from '../ownership/testRecords.ts';
+import {
+  formatPieces,
+  network,
+  signedBy,
+  successorRecord,
+  wholePool,
+} from '../ownership/testRecords.ts';
 import { type Pool, parsePoolSpec } from '../pool/index.ts';
 import { must } from '../result.ts';
 import { levelOfEntry } from './levels.ts';
@@ -71,10 +77,10 @@ describe('the record that grows a pool', () => {
     });
   const carryOut = (addition: ReturnType<typeof request>, before: RecordBody): SignedRecord => {
     const change = { kind: 'pool', adds: entryId(addition) } as const;
-    const body = follow([before], before.prefix, before.owner, change);
+    const body = successorRecord([before], before.prefix, before.owner, change);
     return { ...signRecord(fakeSigner(before.owner), body), certificate: encodeEntry(addition) };
   };
-  const root = { ...all, prefix: '10.1.0.0/16' };
+  const root = { ...wholePool, prefix: '10.1.0.0/16' };
   const down = carryOut(request('10.0.0.0/15', root.prefix), root);
   const up = carryOut(request('10.0.0.0/14', '10.0.0.0/15'), down.body);
   const viewOf = (authorities = new Set(['authority'])) =>
@@ -90,14 +96,17 @@ describe('the record that grows a pool', () => {
   });
 
   test('gives only the new addresses an owner, in whatever order records arrive', () => {
-    const grant = by('ann', follow([up.body, ...addedRoots(down)], '10.0.0.0/15', 'bob'));
+    const grant = signedBy(
+      'ann',
+      successorRecord([up.body, ...addedRoots(down)], '10.0.0.0/15', 'bob'),
+    );
     const bytes = new Set<string>();
     fc.assert(
       fc.property(fc.shuffledSubarray([down, up, grant], { minLength: 3 }), (records) => {
         const view = viewOf();
         for (const record of records) view.add(record);
         bytes.add(toHex(view.canonicalBytes()));
-        expect(picture(view.pieces('default'))).toEqual([
+        expect(formatPieces(view.pieces('default'))).toEqual([
           '10.0.0.0/15 @4 bob',
           '10.2.0.0/15 @1 ann',
         ]);
@@ -112,9 +121,12 @@ describe('the record that grows a pool', () => {
     const authorities = new Set<string>();
     const view = viewOf(authorities);
     view.add(down);
-    expect(picture(view.pieces('default'))).toEqual(['10.1.0.0/16 @1 ann']);
+    expect(formatPieces(view.pieces('default'))).toEqual(['10.1.0.0/16 @1 ann']);
     authorities.add('authority');
     view.recheck();
-    expect(picture(view.pieces('default'))).toEqual(['10.0.0.0/16 @1 ann', '10.1.0.0/16 @2 ann']);
+    expect(formatPieces(view.pieces('default'))).toEqual([
+      '10.0.0.0/16 @1 ann',
+      '10.1.0.0/16 @2 ann',
+    ]);
   });
 });

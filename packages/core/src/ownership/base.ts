@@ -26,14 +26,14 @@ export class BaseVersions {
   }
 
   /** True if the base has this version, or a higher one, at any address of the prefix. */
-  hasReached(pool: string, prefix: Prefix, version: number): boolean {
+  hasVersionAtLeast(pool: string, prefix: Prefix, version: number): boolean {
     const regions = this.#pools.get(pool) ?? [];
-    const reaches = (entry: Entry | undefined): boolean =>
+    const isAtLeastVersion = (entry: Entry | undefined): boolean =>
       entry !== undefined && overlaps(entry.region, prefix) && entry.version >= version;
     let low = lowerBound(regions, prefix);
-    if (reaches(regions[low - 1])) return true;
+    if (isAtLeastVersion(regions[low - 1])) return true;
     for (let entry = regions[low]; entry && overlaps(entry.region, prefix); entry = regions[++low])
-      if (reaches(entry)) return true;
+      if (isAtLeastVersion(entry)) return true;
     return false;
   }
 }

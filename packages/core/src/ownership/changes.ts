@@ -8,11 +8,11 @@ export class Changes {
   private readonly regions: { readonly partition: Partition; readonly prefix: Prefix }[] = [];
   private readonly disputes: Dispute[] = [];
 
-  relabelled(partition: Partition, prefixes: readonly Prefix[]): void {
+  addChanged(partition: Partition, prefixes: readonly Prefix[]): void {
     for (const prefix of prefixes) this.regions.push({ partition, prefix });
   }
 
-  disputed(disputes: readonly Dispute[]): void {
+  addDisputes(disputes: readonly Dispute[]): void {
     for (const dispute of disputes) this.disputes.push(dispute);
   }
 
@@ -38,13 +38,13 @@ export class Changes {
 
 /** Converts an owned piece to its public form. */
 export function ownershipOf(pool: string, piece: Piece): Ownership {
-  const top = piece.node.top as RecordState;
+  const record = piece.node.record as RecordState;
   return {
     pool,
     prefix: formatPrefix(piece.prefix),
-    version: top.version,
-    owner: top.owner.member,
-    record: top.id,
+    version: record.version,
+    owner: record.owner.member,
+    record: record.id,
     disputed: piece.node.disputed,
   };
 }

@@ -43,17 +43,17 @@ export class ClaimList<R extends Claimant> {
       this.entries.splice(at, 0, { region, records: [record] });
       return;
     }
-    const place = entry.records.findIndex((each) => record.id < each.id);
-    entry.records.splice(place < 0 ? entry.records.length : place, 0, record);
+    const index = entry.records.findIndex((each) => record.id < each.id);
+    entry.records.splice(index < 0 ? entry.records.length : index, 0, record);
   }
 
   /** The overlaps between `record` and other records within this region: one for each outermost overlapping prefix. */
-  against(region: Prefix, record: R): Overlap<R>[] {
+  overlapsWith(region: Prefix, record: R): Overlap<R>[] {
     for (let length = 0; length <= region.length; length += 1) {
-      const other = this.other(enclosingPrefix(region, length), record);
-      if (other !== undefined) return [{ region, records: pair(record, other) }];
+      const other = this.otherClaimant(enclosingPrefix(region, length), record);
+      if (other !== undefined) return [{ region, records: sortedPair(record, other) }];
     }
-    return this.inside(region, record);
+    return this.overlapsInside(region, record);
   }
 
   /**
@@ -62,21 +62,22 @@ export class ClaimList<R extends Claimant> {
    * there is no such prefix, of its own prefix.
    */
   *overlaps(): Iterable<Overlap<R>> {
-    const around: Entry<R>[] = [];
+    const enclosing: Entry<R>[] = [];
     for (const entry of this.entries) {
-      while (around.length > 0 && !covers((around.at(-1) as Entry<R>).region, entry.region)) {
-        around.pop();
+      while (enclosing.length > 0 && !covers((enclosing.at(-1) as Entry<R>).region, entry.region)) {
+        enclosing.pop();
       }
-      const outer = around.at(-1)?.records[0];
-      const against = outer ?? (entry.records[0] as R);
+      const outer = enclosing.at(-1)?.records[0];
+      const counterpart = outer ?? (entry.records[0] as R);
       for (const record of entry.records) {
-        if (record !== against) yield { region: entry.region, records: pair(against, record) };
+        if (record !== counterpart)
+          yield { region: entry.region, records: sortedPair(counterpart, record) };
       }
-      around.push(entry);
+      enclosing.push(entry);
     }
   }
 
-  private inside(region: Prefix, record: R): Overlap<R>[] {
+  private overlapsInside(region: Prefix, record: R): Overlap<R>[] {
     const found: Overlap<R>[] = [];
     let outermost: Prefix | undefined;
     for (let at = lowerBound(this.entries, region); at < this.entries.length; at += 1) {
@@ -86,19 +87,19 @@ export class ClaimList<R extends Claimant> {
       const other = entry.records.find((each) => each !== record);
       if (other === undefined) continue;
       outermost = entry.region;
-      found.push({ region: entry.region, records: pair(record, other) });
+      found.push({ region: entry.region, records: sortedPair(record, other) });
     }
     return found;
   }
 
-  private other(region: Prefix, record: R): R | undefined {
+  private otherClaimant(region: Prefix, record: R): R | undefined {
     const entry = this.entries[lowerBound(this.entries, region)];
     if (entry === undefined || comparePrefix(entry.region, region) !== 0) return undefined;
     return entry.records.find((each) => each !== record);
   }
 }
 
-function pair<R extends Claimant>(a: R, b: R): readonly [R, R] {
+function sortedPair<R extends Claimant>(a: R, b: R): readonly [R, R] {
   return a.id < b.id ? [a, b] : [b, a];
 }
 

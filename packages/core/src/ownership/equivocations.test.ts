@@ -2,17 +2,18 @@
 import { describe, expect, test } from 'vitest';
 import { recordId } from '../entries/index.ts';
 import type { RecordBody } from '../entries/types.ts';
-import { all, by, follow, upper, viewOf } from './testRecords.ts';
+import { signedBy, successorRecord, upperHalf, viewOf, wholePool } from './testRecords.ts';
 import type { OwnershipView } from './types.ts';
 
-const fay = follow([all], '10.0.0.0/18', 'fay');
-const gus = follow([all], '10.0.0.0/18', 'gus');
+const fay = successorRecord([wholePool], '10.0.0.0/18', 'fay');
+const gus = successorRecord([wholePool], '10.0.0.0/18', 'gus');
 
 /** Ann gave the upper half to bob, and a part of the lower one to fay and to gus. */
 function disputed(...more: readonly (readonly [string, RecordBody])[]): OwnershipView {
-  const view = viewOf(all);
-  for (const record of [by('ann', upper), by('ann', fay), by('ann', gus)]) view.add(record);
-  for (const [writer, body] of more) view.add(by(writer, body));
+  const view = viewOf(wholePool);
+  for (const record of [signedBy('ann', upperHalf), signedBy('ann', fay), signedBy('ann', gus)])
+    view.add(record);
+  for (const [writer, body] of more) view.add(signedBy(writer, body));
   return view;
 }
 
@@ -24,7 +25,7 @@ function owners(view: OwnershipView, ...distrusted: readonly string[]): readonly
 test('a party to a dispute is reported with its record, pool, prefix and kind of transfer', () => {
   const view = disputed();
   expect(view.contenders(new Set(['ann']))).toContainEqual({
-    record: recordId(upper),
+    record: recordId(upperHalf),
     pool: 'default',
     prefix: '10.0.128.0/17',
     owner: 'bob',
@@ -34,8 +35,8 @@ test('a party to a dispute is reported with its record, pool, prefix and kind of
 });
 
 describe('a party to a dispute', () => {
-  const given = follow([upper], '10.0.128.0/17', 'dan');
-  const part = follow([upper], '10.0.128.0/18', 'cid');
+  const given = successorRecord([upperHalf], '10.0.128.0/17', 'dan');
+  const part = successorRecord([upperHalf], '10.0.128.0/18', 'cid');
 
   test("is any recipient of the equivocating donor's space that has not granted all of it onward", () => {
     expect(owners(disputed())).toEqual(['bob 0', 'fay 0', 'gus 0']);
@@ -53,9 +54,9 @@ describe('a party to a dispute', () => {
   });
 
   test('is reported with the highest number of distrusted donors on any path to its space', () => {
-    const lent = follow([upper], '10.0.128.0/18', 'eve');
-    const back = follow([lent], '10.0.128.0/18', 'bob');
-    const joined = follow([upper, back], '10.0.128.0/17', 'dan');
+    const lent = successorRecord([upperHalf], '10.0.128.0/18', 'eve');
+    const back = successorRecord([lent], '10.0.128.0/18', 'bob');
+    const joined = successorRecord([upperHalf, back], '10.0.128.0/17', 'dan');
     const view = disputed(['bob', lent], ['eve', back], ['bob', joined]);
     expect(owners(view, 'eve')).toEqual(['dan 1', 'fay 0', 'gus 0']);
   });

@@ -3,7 +3,7 @@
 import { comparePrefix, formatPrefix, mergePrefixes, sizeOf } from '../address/index.ts';
 import type { MemberId } from '../crypto/types.ts';
 import { ClaimList, type Overlap } from './claimList.ts';
-import { type Claim, claimsOf, takenBy } from './lineage.ts';
+import { type Claim, claimsOf, claimsOnParent } from './lineage.ts';
 import type { RecordState } from './partition.ts';
 import type { Contender, Dispute } from './types.ts';
 
@@ -14,19 +14,19 @@ interface Fork extends Overlap<RecordState> {
 
 export class Equivocations {
   /** The records from which two successors may have taken the same addresses. */
-  private readonly forked: Set<RecordState>;
-  private listed: readonly Dispute[] | undefined;
+  private readonly forkedRecords: Set<RecordState>;
+  private cachedDisputes: readonly Dispute[] | undefined;
 
   /** `suspects` are the records whose active successors may overlap. */
   constructor(suspects: Iterable<RecordState> = []) {
-    this.forked = new Set(suspects);
+    this.forkedRecords = new Set(suspects);
   }
 
   /**
    * Registers a record that is about to become active, and returns the disputes that it causes: one for each outermost
    * overlapping prefix. `suspects` are the predecessors from which another record may have taken the same addresses.
    */
-  note(
+  addRecord(
     record: RecordState,
     claims: readonly Claim[],
     suspects: ReadonlySet<RecordState>,
@@ -34,41 +34,46 @@ export class Equivocations {
     const found: Dispute[] = [];
     for (const { parent, region } of claims) {
       if (parent.claims === undefined && !suspects.has(parent)) continue;
-      const list = claimsOn(parent);
-      for (const overlap of list.against(region, record)) {
-        this.forked.add(parent);
+      const list = successorClaims(parent);
+      for (const overlap of list.overlapsWith(region, record)) {
+        this.forkedRecords.add(parent);
         found.push(disputeOf({ ...overlap, parent }));
       }
       list.add(region, record);
     }
-    if (found.length > 0) this.listed = undefined;
+    if (found.length > 0) this.cachedDisputes = undefined;
     return found;
   }
 
   /** All disputes, sorted by pool, prefix and ids. The result depends only on the set of active records. */
   list(): readonly Dispute[] {
-    this.listed ??= [...this.forked].flatMap(forksUnder).sort(compareForks).map(disputeOf);
-    return this.listed;
+    this.cachedDisputes ??= [...this.forkedRecords]
+      .flatMap(forksUnder)
+      .sort(compareForks)
+      .map(disputeOf);
+    return this.cachedDisputes;
   }
 }
 
 /** True if `record` and another active record take some of the same addresses from the same predecessor. */
 export function equivocates(record: RecordState, claims: readonly Claim[]): boolean {
-  return claims.some(({ parent, region }) => claimsOn(parent).against(region, record).length > 0);
+  return claims.some(
+    ({ parent, region }) => successorClaims(parent).overlapsWith(region, record).length > 0,
+  );
 }
 
 /** The index of the addresses that active successors take from `parent`. Built on first use. */
-function claimsOn(parent: RecordState): ClaimList<RecordState> {
+function successorClaims(parent: RecordState): ClaimList<RecordState> {
   if (parent.claims !== undefined) return parent.claims;
-  const claims = parent.followers
-    .filter((each) => each.standing === 'active' && !each.fallen)
-    .flatMap((record) => takenBy(record, parent));
+  const claims = parent.successors
+    .filter((each) => each.status === 'active' && !each.isOverruled)
+    .flatMap((record) => claimsOnParent(record, parent));
   parent.claims = new ClaimList(claims);
   return parent.claims;
 }
 
 function forksUnder(parent: RecordState): readonly Fork[] {
-  return [...claimsOn(parent).overlaps()].map((overlap) => ({ ...overlap, parent }));
+  return [...successorClaims(parent).overlaps()].map((overlap) => ({ ...overlap, parent }));
 }
 
 function disputeOf({ parent, region, records: [a, b] }: Fork): Dispute {
@@ -107,32 +112,32 @@ export function contendersOf(
   const distrustCounts = new Map<RecordState, number>();
   const found: Contender[] = [];
   for (const record of records) {
-    if (record.fallen) continue;
+    if (record.isOverruled) continue;
     const parents = claimsOf(record).map(({ parent }) => parent);
     if (!parents.some((each) => distrustCounts.has(each) || donors.has(each.owner.member)))
       continue;
-    const before = parents.map((each) => {
+    const parentCounts = parents.map((each) => {
       return (distrustCounts.get(each) ?? 0) + (distrusted.has(each.owner.member) ? 1 : 0);
     });
-    const byDistrusted = Math.max(...before);
+    const byDistrusted = Math.max(...parentCounts);
     distrustCounts.set(record, byDistrusted);
-    if (hasLeft(record)) found.push(contenderOf(record, byDistrusted));
+    if (hasRemainingSpace(record)) found.push(contenderOf(record, byDistrusted));
   }
   return found;
 }
 
 /** True if the record still has addresses that no active successor has taken. */
-function hasLeft(record: RecordState): boolean {
-  const taken = record.followers
-    .filter((each) => each.standing === 'active' && !each.fallen)
-    .flatMap((each) => takenBy(each, record))
+function hasRemainingSpace(record: RecordState): boolean {
+  const grantedRegions = record.successors
+    .filter((each) => each.status === 'active' && !each.isOverruled)
+    .flatMap((each) => claimsOnParent(each, record))
     .map(({ region }) => region);
-  const size = mergePrefixes(taken).reduce((sum, each) => sum + sizeOf(each), 0n);
+  const size = mergePrefixes(grantedRegions).reduce((sum, each) => sum + sizeOf(each), 0n);
   return size < sizeOf(record.prefix);
 }
 
 function contenderOf(record: RecordState, byDistrusted: number): Contender {
   const { id, partition, prefix, owner, kind } = record;
-  const place = { pool: partition.pool, prefix: formatPrefix(prefix) };
-  return { record: id, ...place, owner: owner.member, kind, byDistrusted };
+  const location = { pool: partition.pool, prefix: formatPrefix(prefix) };
+  return { record: id, ...location, owner: owner.member, kind, byDistrusted };
 }

@@ -2,7 +2,7 @@
 // known, so every view reaches the same verdict in whatever order records come.
 import { covers, halves, overlaps } from '../address/index.ts';
 import type { Prefix } from '../address/types.ts';
-import { beats, type Owner, type RecordState } from './partition.ts';
+import { type Owner, outranks, type RecordState } from './partition.ts';
 
 /** The part of a record's prefix that it takes out of one predecessor. */
 export interface Claim {
@@ -15,7 +15,7 @@ export interface Claim {
  * are disjoint and in address order. Returns none if the predecessors do not cover the whole prefix.
  */
 export function claimsOf(record: RecordState): readonly Claim[] {
-  const candidates = [...record.predecessors].sort((a, b) => (beats(a, b) ? -1 : 1));
+  const candidates = [...record.predecessors].sort((a, b) => (outranks(a, b) ? -1 : 1));
   const claims: Claim[] = [];
   return collectClaims(record.prefix, candidates, claims) ? claims : [];
 }
@@ -25,18 +25,18 @@ function collectClaims(
   candidates: readonly RecordState[],
   claims: Claim[],
 ): boolean {
-  const near = candidates.filter((each) => overlaps(each.prefix, region));
-  const parent = near[0];
+  const overlapping = candidates.filter((each) => overlaps(each.prefix, region));
+  const parent = overlapping[0];
   if (parent === undefined) return false;
   if (covers(parent.prefix, region)) {
     claims.push({ parent, region });
     return true;
   }
-  return (halves(region) ?? []).every((half) => collectClaims(half, near, claims));
+  return (halves(region) ?? []).every((half) => collectClaims(half, overlapping, claims));
 }
 
 /** True if the record's owner, pool, version and prefix are consistent with its predecessors. Ignores signatures. */
-function keepsRules(record: RecordState): boolean {
+function isValidSuccessor(record: RecordState): boolean {
   const { predecessors, owner, partition, kind } = record;
   const donor = donorOf(record);
   let highest = 0;
@@ -78,31 +78,34 @@ export type Verdict = 'active' | 'pending' | 'void';
 
 /** Classifies a record by its predecessors and signers. `active` and `void` are final. */
 export function verdictOf(state: RecordState): Verdict {
-  if (state.missing > 0) return 'pending';
-  if (!state.lawful && !keepsRules(state)) return 'void';
-  state.lawful = true;
-  return state.inactive === 0 && isAuthorised(state) ? 'active' : 'pending';
+  if (state.missingCount > 0) return 'pending';
+  if (!state.isValidated && !isValidSuccessor(state)) return 'void';
+  state.isValidated = true;
+  return state.inactiveCount === 0 && isAuthorised(state) ? 'active' : 'pending';
 }
 
 /** Lists the prefixes that `record` takes from its predecessor `parent`. */
-export function takenBy(
+export function claimsOnParent(
   record: RecordState,
   parent: RecordState,
 ): readonly { readonly region: Prefix; readonly record: RecordState }[] {
-  const own = claimsOf(record).filter((claim) => claim.parent === parent);
-  return own.map(({ region }) => ({ region, record }));
+  const parentClaims = claimsOf(record).filter((claim) => claim.parent === parent);
+  return parentClaims.map(({ region }) => ({ region, record }));
 }
 
-/** True if `record` is `before`, or all its addresses in `region` descend from it. Iterative, as chains can be long. */
-export function comesFrom(record: RecordState, region: Prefix, before: RecordState): boolean {
-  const open = [{ record, region }];
-  for (let next = open.pop(); next !== undefined; next = open.pop()) {
+/** True if `record` is `ancestor`, or all its addresses in `region` descend from it. Iterative, as chains can be long. */
+export function descendsFrom(record: RecordState, region: Prefix, ancestor: RecordState): boolean {
+  const stack = [{ record, region }];
+  for (let next = stack.pop(); next !== undefined; next = stack.pop()) {
     const { record: each, region: part } = next;
-    if (each === before) continue;
-    if (each.version <= before.version) return false;
+    if (each === ancestor) continue;
+    if (each.version <= ancestor.version) return false;
     for (const claim of claimsOf(each)) {
       if (!overlaps(claim.region, part)) continue;
-      open.push({ record: claim.parent, region: covers(claim.region, part) ? part : claim.region });
+      stack.push({
+        record: claim.parent,
+        region: covers(claim.region, part) ? part : claim.region,
+      });
     }
   }
   return true;

@@ -1,7 +1,7 @@
 // A multimap that groups waiting records by what they wait for.
 
 /** A map from keys to lists. Reading a list removes it. */
-export class Lists<K, T> {
+export class MultiMap<K, T> {
   private readonly lists = new Map<K, T[]>();
 
   add(key: K, item: T): void {

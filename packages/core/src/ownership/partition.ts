@@ -9,15 +9,15 @@ import type { RecordId, RecordKind } from '../entries/types.ts';
 import { appended } from '../shortLists.ts';
 import type { ClaimList } from './claimList.ts';
 
-/** A node of a pool's ownership tree. A leaf has no children; `top` is the record that owns it, if any does. */
+/** A node of a pool's ownership tree. A leaf has no children; `record` is the record that owns it, if any does. */
 export interface PieceNode {
-  zero: PieceNode | undefined;
-  one: PieceNode | undefined;
-  top: RecordState | undefined;
+  lowerChild: PieceNode | undefined;
+  upperChild: PieceNode | undefined;
+  record: RecordState | undefined;
   /** True if this leaf is disputed or, for an inner node, if all leaves below it are. */
   disputed: boolean;
-  /** The lowest-ranked record (see `beats`) among the leaves below. Undefined if any of them has no owner. */
-  weakest: RecordState | undefined;
+  /** The lowest-ranked record (see `outranks`) among the leaves below. Undefined if any of them has no owner. */
+  lowestRanked: RecordState | undefined;
 }
 
 /** A leaf and its prefix. */
@@ -53,80 +53,81 @@ export class Partition {
     while (!covers(this.base, prefix)) {
       const wider = enclosingPrefix(this.base, this.base.length - 1);
       const [old, empty] = [this.root, newLeaf(undefined, false)];
-      const [zero, one] = wider.value === this.base.value ? [old, empty] : [empty, old];
-      const isEmpty = old.zero === undefined && old.top === undefined;
-      if (!isEmpty) this.root = { ...newLeaf(undefined, false), zero, one };
+      const [lowerChild, upperChild] =
+        wider.value === this.base.value ? [old, empty] : [empty, old];
+      const isEmpty = old.lowerChild === undefined && old.record === undefined;
+      if (!isEmpty) this.root = { ...newLeaf(undefined, false), lowerChild, upperChild };
       this.base = wider;
     }
   }
 
   /** The piece that contains all of this prefix, which must be inside the prefix of the tree's root. */
-  pieceAround(prefix: Prefix): Piece | undefined {
-    const { node, length } = this.towards(prefix);
-    if (node.top === undefined) return undefined;
+  pieceContaining(prefix: Prefix): Piece | undefined {
+    const { node, length } = this.findNode(prefix);
+    if (node.record === undefined) return undefined;
     return { node, prefix: enclosingPrefix(prefix, length) };
   }
 
   /** The owner of the piece that contains all of this prefix. */
   ownerOf(prefix: Prefix): MemberId | undefined {
-    return this.towards(prefix).node.top?.owner.member;
+    return this.findNode(prefix).node.record?.owner.member;
   }
 
   /**
    * Yields the pieces that overlap this prefix, in address order. The prefix must be inside that of the tree's root.
    */
   *piecesWithin(prefix: Prefix): Generator<Piece, void> {
-    const { node, length: depth } = this.towards(prefix);
+    const { node, length: depth } = this.findNode(prefix);
     const bits = bitsOf(prefix.family);
-    const open: Piece[] = [{ node, prefix: enclosingPrefix(prefix, depth) }];
-    for (let piece = open.pop(); piece !== undefined; piece = open.pop()) {
-      const { zero, one } = piece.node;
-      if (zero === undefined) {
-        if (piece.node.top !== undefined) yield piece;
+    const stack: Piece[] = [{ node, prefix: enclosingPrefix(prefix, depth) }];
+    for (let piece = stack.pop(); piece !== undefined; piece = stack.pop()) {
+      const { lowerChild, upperChild } = piece.node;
+      if (lowerChild === undefined) {
+        if (piece.node.record !== undefined) yield piece;
         continue;
       }
       const { family, value } = piece.prefix;
       const length = piece.prefix.length + 1;
       const upper = value + (1n << BigInt(bits - length));
-      open.push({ node: one as PieceNode, prefix: { family, value: upper, length } });
-      open.push({ node: zero, prefix: { family, value, length } });
+      stack.push({ node: upperChild as PieceNode, prefix: { family, value: upper, length } });
+      stack.push({ node: lowerChild, prefix: { family, value, length } });
     }
   }
 
-  /** True if no piece in the prefix is disputed and, if `top` is given, all of them belong to that record. */
-  isUndisputed(prefix: Prefix, top: RecordState | undefined): boolean {
+  /** True if no piece in the prefix is disputed and, if `record` is given, all of them belong to that record. */
+  isUndisputed(prefix: Prefix, record: RecordState | undefined): boolean {
     for (const { node } of this.piecesWithin(prefix)) {
-      if (node.disputed || (top !== undefined && node.top !== top)) return false;
+      if (node.disputed || (record !== undefined && node.record !== record)) return false;
     }
     return true;
   }
 
   /** Finds the tree node of this prefix, or else the leaf that contains it. Also returns that node's prefix length. */
-  private towards(prefix: Prefix): { node: PieceNode; length: number } {
+  private findNode(prefix: Prefix): { node: PieceNode; length: number } {
     const words = addressWords(prefix);
     let node = this.root;
     let length = this.base.length;
-    while (node.zero !== undefined && length < prefix.length) {
-      node = (bitAt(words, length) === 0 ? node.zero : node.one) as PieceNode;
+    while (node.lowerChild !== undefined && length < prefix.length) {
+      node = (bitAt(words, length) === 0 ? node.lowerChild : node.upperChild) as PieceNode;
       length += 1;
     }
     return { node, length };
   }
 }
 
-export function newLeaf(top: RecordState | undefined, disputed: boolean): PieceNode {
-  return { zero: undefined, one: undefined, top, disputed, weakest: top };
+export function newLeaf(record: RecordState | undefined, disputed: boolean): PieceNode {
+  return { lowerChild: undefined, upperChild: undefined, record, disputed, lowestRanked: record };
 }
 
 /** A member as an owner. One object per member and view, so owners compare by reference. */
 export interface Owner {
   readonly member: MemberId;
   /** Records of this owner that own at least one piece. */
-  readonly live: Set<RecordState>;
+  readonly liveRecords: Set<RecordState>;
 }
 
 /** All empty lists share this array, because most records have no successors. */
-export const none: readonly never[] = [];
+export const emptyList: readonly never[] = [];
 
 export class RecordState {
   readonly id: RecordId;
@@ -135,23 +136,23 @@ export class RecordState {
   readonly version: number;
   readonly owner: Owner;
   readonly kind: RecordKind;
-  standing: 'pending' | 'active' | 'void' = 'pending';
-  /** The known predecessors. The list is complete once `missing` is 0. */
-  predecessors: readonly RecordState[] = none;
+  status: 'pending' | 'active' | 'void' = 'pending';
+  /** The known predecessors. The list is complete once `missingCount` is 0. */
+  predecessors: readonly RecordState[] = emptyList;
   /** Known records that name this one as predecessor. */
-  followers: readonly RecordState[] = none;
+  successors: readonly RecordState[] = emptyList;
   /** How many predecessors are unknown. */
-  missing = 0;
+  missingCount = 0;
   /** How many predecessors are not active, unknown ones included. */
-  inactive = 0;
+  inactiveCount = 0;
   /** The members that signed this record, or whose guardians voted for it. Cleared once it is no longer pending. */
-  writers: readonly MemberId[] = none;
+  writers: readonly MemberId[] = emptyList;
   /** True once the record is known to be consistent with its predecessors, so that this check runs only once. */
-  lawful = false;
+  isValidated = false;
   /** True if the record is otherwise valid, but a dispute resolution overruled it. */
-  fallen = false;
+  isOverruled = false;
   /** How many pieces of the partition this record owns now. */
-  pieces = 0;
+  pieceCount = 0;
   /** Only for a record from a checkpoint's base: the parts of its prefix that it still owned at the checkpoint. */
   declare owns?: readonly Prefix[];
   /** The addresses that each successor takes from this record. Built only once two of them may overlap. */
@@ -175,21 +176,21 @@ export class RecordState {
 }
 
 /** True if `a` outranks `b` where both cover an address: by higher version or, in a dispute, by smaller id. */
-export function beats(a: RecordState, b: RecordState): boolean {
+export function outranks(a: RecordState, b: RecordState): boolean {
   return a.version > b.version || (a.version === b.version && a.id < b.id);
 }
 
 /** Links a record and one of its predecessors in both directions. */
-export function follow(state: RecordState, predecessor: RecordState): void {
+export function linkPredecessor(state: RecordState, predecessor: RecordState): void {
   state.predecessors = appended(state.predecessors, predecessor);
-  predecessor.followers = appended(predecessor.followers, state);
+  predecessor.successors = appended(predecessor.successors, state);
 }
 
 /** Links a newly arrived predecessor to the records that waited for it. */
-export function lead(waiters: readonly RecordState[], predecessor: RecordState): void {
+export function linkWaiters(waiters: readonly RecordState[], predecessor: RecordState): void {
   for (const waiter of waiters) {
-    follow(waiter, predecessor);
-    waiter.missing -= 1;
+    linkPredecessor(waiter, predecessor);
+    waiter.missingCount -= 1;
   }
 }
 
@@ -206,7 +207,7 @@ export function addressWords(prefix: Prefix): readonly number[] {
   ];
 }
 
-/** The bit at index `place`, where 0 is the most significant. */
-export function bitAt(words: readonly number[], place: number): number {
-  return ((words[place >>> 5] as number) >>> (31 - (place & 31))) & 1;
+/** The bit at index `index`, where 0 is the most significant. */
+export function bitAt(words: readonly number[], index: number): number {
+  return ((words[index >>> 5] as number) >>> (31 - (index & 31))) & 1;
 }

@@ -7,9 +7,9 @@ import { bitsOf, sizeOf } from '../address/index.ts';
 import type { Prefix } from '../address/types.ts';
 import {
   addressWords,
-  beats,
   bitAt,
   newLeaf,
+  outranks,
   type Partition,
   type PieceNode,
   type RecordState,
@@ -22,7 +22,7 @@ export class Placement {
    * True if the inserted record takes addresses that its predecessor did not own undisputed. Those addresses may have
    * been granted twice.
    */
-  suspicious = false;
+  mayConflict = false;
   private readonly partition: Partition;
   private readonly record: RecordState;
   private readonly parent: RecordState | undefined;
@@ -44,95 +44,98 @@ export class Placement {
   /** Walks down to the region's node, splitting leaves on the way and merging them on return. */
   private descend(node: PieceNode, length: number): void {
     if (length === this.region.length) {
-      this.cover(node, this.region);
+      this.applyToSubtree(node, this.region);
       return;
     }
-    if (node.zero === undefined) split(node);
-    const next = bitAt(this.addressWords, length) === 0 ? node.zero : node.one;
+    if (node.lowerChild === undefined) split(node);
+    const next = bitAt(this.addressWords, length) === 0 ? node.lowerChild : node.upperChild;
     this.descend(next as PieceNode, length + 1);
-    join(node);
+    mergeChildren(node);
   }
 
   /** Applies the record to every leaf of a subtree inside the region. */
-  private cover(node: PieceNode, prefix: Prefix): void {
-    const { zero, one } = node;
-    if (zero === undefined) {
-      if (this.relabels(node)) this.relabel(node, prefix);
+  private applyToSubtree(node: PieceNode, prefix: Prefix): void {
+    const { lowerChild, upperChild } = node;
+    if (lowerChild === undefined) {
+      if (this.checkLeaf(node)) this.updateLeaf(node, prefix);
       return;
     }
     // Skip a subtree that is all disputed and outranks this record, because it cannot change. Without this shortcut, a
     // Byzantine member could make every node walk the whole tree.
-    if (node.disputed && beats(node.weakest as RecordState, this.record)) {
-      this.suspicious = true;
+    if (node.disputed && outranks(node.lowestRanked as RecordState, this.record)) {
+      this.mayConflict = true;
       return;
     }
     const { family, value } = prefix;
     const length = prefix.length + 1;
     const upper = value + (1n << BigInt(bitsOf(family) - length));
-    this.cover(zero, { family, value, length });
-    this.cover(one as PieceNode, { family, value: upper, length });
-    join(node);
+    this.applyToSubtree(lowerChild, { family, value, length });
+    this.applyToSubtree(upperChild as PieceNode, { family, value: upper, length });
+    mergeChildren(node);
   }
 
-  private relabels(leaf: PieceNode): boolean {
-    if (leaf.disputed || leaf.top !== this.parent) this.suspicious = true;
-    if (leaf.top === undefined || beats(this.record, leaf.top)) return true;
+  private checkLeaf(leaf: PieceNode): boolean {
+    if (leaf.disputed || leaf.record !== this.parent) this.mayConflict = true;
+    if (leaf.record === undefined || outranks(this.record, leaf.record)) return true;
     return !leaf.disputed;
   }
 
-  private relabel(leaf: PieceNode, prefix: Prefix): void {
-    const old = leaf.top;
+  private updateLeaf(leaf: PieceNode, prefix: Prefix): void {
+    const old = leaf.record;
     leaf.disputed ||= old !== this.parent;
     this.changed.push(prefix);
-    if (old !== undefined && !beats(this.record, old)) return;
-    leaf.top = this.record;
-    leaf.weakest = this.record;
-    this.gains(this.record, sizeOf(prefix));
-    if (old !== undefined) this.loses(old, sizeOf(prefix));
+    if (old !== undefined && !outranks(this.record, old)) return;
+    leaf.record = this.record;
+    leaf.lowestRanked = this.record;
+    this.addShare(this.record, sizeOf(prefix));
+    if (old !== undefined) this.removeShare(old, sizeOf(prefix));
   }
 
-  private gains(record: RecordState, size: bigint): void {
+  private addShare(record: RecordState, size: bigint): void {
     const { shares } = this.partition;
     const { owner } = record;
-    record.pieces += 1;
-    owner.live.add(record);
+    record.pieceCount += 1;
+    owner.liveRecords.add(record);
     shares.set(owner, (shares.get(owner) ?? 0n) + size);
   }
 
-  private loses(record: RecordState, size: bigint): void {
+  private removeShare(record: RecordState, size: bigint): void {
     const { shares } = this.partition;
     const { owner } = record;
-    record.pieces -= 1;
-    if (record.pieces === 0) owner.live.delete(record);
-    const left = (shares.get(owner) ?? 0n) - size;
-    if (left > 0n) shares.set(owner, left);
+    record.pieceCount -= 1;
+    if (record.pieceCount === 0) owner.liveRecords.delete(record);
+    const remaining = (shares.get(owner) ?? 0n) - size;
+    if (remaining > 0n) shares.set(owner, remaining);
     else shares.delete(owner);
   }
 }
 
 /** Splits a leaf into two equal halves. */
 function split(leaf: PieceNode): void {
-  leaf.zero = newLeaf(leaf.top, leaf.disputed);
-  leaf.one = newLeaf(leaf.top, leaf.disputed);
-  if (leaf.top !== undefined) leaf.top.pieces += 1;
-  leaf.top = undefined;
+  leaf.lowerChild = newLeaf(leaf.record, leaf.disputed);
+  leaf.upperChild = newLeaf(leaf.record, leaf.disputed);
+  if (leaf.record !== undefined) leaf.record.pieceCount += 1;
+  leaf.record = undefined;
 }
 
 /** Recomputes an inner node's summary of its children, and merges them if they are equal leaves. */
-function join(node: PieceNode): void {
-  const zero = node.zero as PieceNode;
-  const one = node.one as PieceNode;
+function mergeChildren(node: PieceNode): void {
+  const zero = node.lowerChild as PieceNode;
+  const one = node.upperChild as PieceNode;
   node.disputed = zero.disputed && one.disputed;
-  node.weakest = weaker(zero.weakest, one.weakest);
-  const leaves = zero.zero === undefined && one.zero === undefined;
-  if (!leaves || zero.top !== one.top || zero.disputed !== one.disputed) return;
-  node.top = zero.top;
-  node.zero = undefined;
-  node.one = undefined;
-  if (node.top !== undefined) node.top.pieces -= 1;
+  node.lowestRanked = lowerRanked(zero.lowestRanked, one.lowestRanked);
+  const areLeaves = zero.lowerChild === undefined && one.lowerChild === undefined;
+  if (!areLeaves || zero.record !== one.record || zero.disputed !== one.disputed) return;
+  node.record = zero.record;
+  node.lowerChild = undefined;
+  node.upperChild = undefined;
+  if (node.record !== undefined) node.record.pieceCount -= 1;
 }
 
-function weaker(a: RecordState | undefined, b: RecordState | undefined): RecordState | undefined {
+function lowerRanked(
+  a: RecordState | undefined,
+  b: RecordState | undefined,
+): RecordState | undefined {
   if (a === undefined || b === undefined) return undefined;
-  return beats(a, b) ? b : a;
+  return outranks(a, b) ? b : a;
 }

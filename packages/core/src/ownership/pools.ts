@@ -12,23 +12,23 @@ export class Partitions {
    * The ownership trees of pools that are not in the genesis, by address family and name. Each tree spans all addresses
    * of its family, because the pool's prefix may not be known yet.
    */
-  readonly #others = new Map<string, Partition>();
+  readonly #addedPools = new Map<string, Partition>();
   #names: readonly string[];
-  readonly #first: RecordBody | undefined;
+  readonly #firstRoot: RecordBody | undefined;
 
   /** Throws if one pool has root records of both address families. Callers validate that beforehand. */
   constructor(roots: readonly RecordBody[]) {
     this.#genesisPools = partitionsOf(roots);
     this.#names = [...this.#genesisPools.keys()];
-    this.#first = roots[0];
+    this.#firstRoot = roots[0];
   }
 
   /**
    * True if the prefix contains the keystone, which is the first address of the first root record: see `keystoneOf`.
    */
   hasKeystone(pool: string, prefix: Prefix): boolean {
-    if (this.#first?.pool !== pool) return false;
-    const { family, value } = prefixOf(this.#first.prefix);
+    if (this.#firstRoot?.pool !== pool) return false;
+    const { family, value } = prefixOf(this.#firstRoot.prefix);
     return covers(prefix, { family, value, length: bitsOf(family) });
   }
 
@@ -40,44 +40,45 @@ export class Partitions {
   /** All trees, including those of pools that are not added yet. */
   *values(): Generator<Partition, void> {
     yield* this.#genesisPools.values();
-    yield* this.#others.values();
+    yield* this.#addedPools.values();
   }
 
   /** The ownership tree for a prefix of this pool. Creates one if the pool is unknown. */
-  of(pool: string, { family }: Prefix): Partition {
-    const known = this.#genesisPools.get(pool) ?? this.#others.get(`${family} ${pool}`);
+  ensure(pool: string, { family }: Prefix): Partition {
+    const known = this.#genesisPools.get(pool) ?? this.#addedPools.get(`${family} ${pool}`);
     if (known !== undefined) return known;
     const partition = new Partition(pool, { family, value: 0n, length: 0 });
-    this.#others.set(`${family} ${pool}`, partition);
+    this.#addedPools.set(`${family} ${pool}`, partition);
     return partition;
   }
 
   /** The pool's tree that covers this prefix, if any. */
-  around(pool: string, prefix: Prefix): Partition | undefined {
-    const partition = this.#genesisPools.get(pool) ?? this.#others.get(`${prefix.family} ${pool}`);
+  covering(pool: string, prefix: Prefix): Partition | undefined {
+    const partition =
+      this.#genesisPools.get(pool) ?? this.#addedPools.get(`${prefix.family} ${pool}`);
     return partition !== undefined && covers(partition.base, prefix) ? partition : undefined;
   }
 
   /**
    * The trees of a pool. There are two only if the name was used in both address families; only one pool is then valid.
    */
-  named(pool: string): readonly Partition[] {
+  byName(pool: string): readonly Partition[] {
     const genesisPool = this.#genesisPools.get(pool);
     if (genesisPool !== undefined) return [genesisPool];
-    return [4, 6].flatMap((family) => this.#others.get(`${family} ${pool}`) ?? []);
+    return [4, 6].flatMap((family) => this.#addedPools.get(`${family} ${pool}`) ?? []);
   }
 
   /** Makes room for a new root record of a growing pool. False if a pool of the genesis has the other address family. */
   grow(pool: string, root: Prefix): boolean {
     const genesisPool = this.#genesisPools.get(pool);
-    if (genesisPool === undefined) return this.found(pool);
+    if (genesisPool === undefined) return this.addPool(pool);
     if (genesisPool.base.family !== root.family) return false;
     genesisPool.widen(root);
     return true;
   }
 
   /** Lists an added pool in `names`. False if the genesis already has a pool of that name. */
-  found(pool: string): boolean {
+  addPool(pool: string): boolean {
     if (this.#genesisPools.has(pool)) return false;
     if (!this.#names.includes(pool)) this.#names = [...this.#names, pool].sort(compareText);
     return true;
@@ -88,15 +89,15 @@ export class Partitions {
 function partitionsOf(roots: readonly RecordBody[]): ReadonlyMap<string, Partition> {
   const bases = new Map<string, Prefix>();
   for (const { pool, prefix } of roots) {
-    const own = prefixOf(prefix);
-    bases.set(pool, around(bases.get(pool) ?? own, own));
+    const rootPrefix = prefixOf(prefix);
+    bases.set(pool, commonSupernet(bases.get(pool) ?? rootPrefix, rootPrefix));
   }
   const names = [...bases].sort(([a], [b]) => compareText(a, b));
   return new Map(names.map(([pool, base]) => [pool, new Partition(pool, base)]));
 }
 
 /** The smallest prefix that covers both. */
-function around(a: Prefix, b: Prefix): Prefix {
+function commonSupernet(a: Prefix, b: Prefix): Prefix {
   if (a.family !== b.family) throw new Error('a pool has roots of both address families');
   let length = a.length;
   while (!covers(enclosingPrefix(a, length), b)) length -= 1;

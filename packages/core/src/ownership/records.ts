@@ -10,44 +10,44 @@ import type { RecordBody, RecordId, SignedRecord } from '../entries/types.ts';
 import { appended } from '../shortLists.ts';
 import { BaseVersions } from './base.ts';
 import { needsCertificate, type Verdict, verdictOf } from './lineage.ts';
-import { Lists } from './lists.ts';
-import { follow, lead, none, type Owner, RecordState } from './partition.ts';
+import { MultiMap } from './lists.ts';
+import { emptyList, linkPredecessor, linkWaiters, type Owner, RecordState } from './partition.ts';
 import type { Partitions } from './pools.ts';
 import type { BaseRecord } from './types.ts';
 
-type Work = readonly [RecordState, 'active' | 'void'];
+type WorkItem = readonly [RecordState, 'active' | 'void'];
 
 /** Returns the owner of the register whose votes prove a record, or undefined if they cannot be verified yet. */
 export type Certified = (record: SignedRecord) => MemberId | undefined;
 
 /** The owner of the register that a record's certificate is about, whether or not it proves anything yet. */
-export type RegisterOf = (record: SignedRecord) => MemberId | undefined;
+export type RegisterOwnerLookup = (record: SignedRecord) => MemberId | undefined;
 
 export class Records {
   private readonly network: NetworkId;
   private readonly partitions: Partitions;
   private readonly certified: Certified | undefined;
-  private readonly registerOf: RegisterOf | undefined;
+  private readonly registerOf: RegisterOwnerLookup | undefined;
   private readonly authorities: ReadonlySet<MemberId> | undefined;
   private readonly states = new Map<RecordId, RecordState>();
   /** The ids of void records. Nothing else is kept of them. */
-  private readonly voids = new Set<RecordId>();
-  private readonly waiting = new Lists<RecordId, RecordState>();
+  private readonly voidIds = new Set<RecordId>();
+  private readonly waiting = new MultiMap<RecordId, RecordState>();
   /** The records whose certificates cannot be verified yet, grouped by the register that each certificate names. */
-  private readonly uncertified = new Lists<
+  private readonly uncertified = new MultiMap<
     MemberId | undefined,
     readonly [RecordState, SignedRecord]
   >();
   private base: BaseVersions | undefined;
   private readonly owners = new Map<MemberId, Owner>();
   /** Records that add pools. */
-  private readonly adding = new Map<RecordState, SignedRecord>();
+  private readonly poolAdditions = new Map<RecordState, SignedRecord>();
 
   constructor(
     network: NetworkId,
     partitions: Partitions,
     certified: Certified | undefined,
-    registerOf?: RegisterOf,
+    registerOf?: RegisterOwnerLookup,
     authorities?: ReadonlySet<MemberId>,
   ) {
     this.authorities = authorities;
@@ -63,7 +63,7 @@ export class Records {
   }
 
   isVoid(id: RecordId): boolean {
-    return this.voids.has(id);
+    return this.voidIds.has(id);
   }
 
   owner(member: MemberId): Owner | undefined {
@@ -71,14 +71,14 @@ export class Records {
   }
 
   /** The signed record of `state`, if it adds or grows a pool. */
-  adds(state: RecordState): SignedRecord | undefined {
-    return this.adding.get(state);
+  poolAdditionOf(state: RecordState): SignedRecord | undefined {
+    return this.poolAdditions.get(state);
   }
 
   /** All active records in no particular order, including those that a dispute resolution overruled. */
   *active(): Generator<RecordState, void> {
     for (const state of this.states.values()) {
-      if (state.standing === 'active') yield state;
+      if (state.status === 'active') yield state;
     }
   }
 
@@ -87,8 +87,8 @@ export class Records {
     if (body.network !== this.network || body.predecessors.length > 0) {
       throw new Error(`not a root of ${this.network}: ${body.pool} ${body.prefix}`);
     }
-    const state = this.describe(recordId(body), body, prefixOf(body.prefix));
-    state.standing = 'active';
+    const state = this.createState(recordId(body), body, prefixOf(body.prefix));
+    state.status = 'active';
     this.states.set(state.id, state);
     return state;
   }
@@ -101,8 +101,8 @@ export class Records {
       const owns = record.owns.map(prefixOf);
       if (!this.partitions.grow(record.pool, prefix) || !owns.every((each) => covers(prefix, each)))
         throw new Error(`${record.prefix} does not fit pool ${record.pool}`);
-      const state = this.describe(record.id, record, prefix);
-      state.standing = 'active';
+      const state = this.createState(record.id, record, prefix);
+      state.status = 'active';
       state.owns = owns;
       this.states.set(state.id, state);
       return state;
@@ -111,7 +111,7 @@ export class Records {
 
   /** True if the last checkpoint has a record of at least this version for any address of the prefix. */
   isOld({ pool, prefix, version }: Pick<RecordBody, 'pool' | 'prefix' | 'version'>): boolean {
-    return this.base?.hasReached(pool, prefixOf(prefix), version) === true;
+    return this.base?.hasVersionAtLeast(pool, prefixOf(prefix), version) === true;
   }
 
   /**
@@ -120,12 +120,12 @@ export class Records {
    */
   add(record: SignedRecord, activate: (state: RecordState) => void): void {
     const id = recordId(record.body);
-    if (this.voids.has(id)) return;
+    if (this.voidIds.has(id)) return;
     const known = this.states.get(id);
-    if (known === undefined) this.settle(this.admit(id, record), activate);
-    else if (known.standing === 'pending') {
-      this.witness(known, record);
-      this.settle(verdictItems(known), activate);
+    if (known === undefined) this.applyVerdicts(this.insert(id, record), activate);
+    else if (known.status === 'pending') {
+      this.recordWriter(known, record);
+      this.applyVerdicts(verdictItems(known), activate);
     }
   }
 
@@ -134,19 +134,19 @@ export class Records {
    * register. Calls `activate` for each record that becomes active.
    */
   recheck(activate: (state: RecordState) => void, owner?: MemberId): void {
-    const taken =
+    const candidates =
       owner === undefined || this.registerOf === undefined
         ? this.uncertified.takeAll()
         : this.uncertified.take(owner);
-    const waiting = taken.filter(([state]) => state.standing === 'pending');
-    for (const [state, record] of waiting) this.witness(state, record);
-    for (const [state] of waiting) this.settle(verdictItems(state), activate);
+    const waiting = candidates.filter(([state]) => state.status === 'pending');
+    for (const [state, record] of waiting) this.recordWriter(state, record);
+    for (const [state] of waiting) this.applyVerdicts(verdictItems(state), activate);
   }
 
   /** True if this record is already pending, and an earlier copy had the same signer or certifying register. */
   isVouched(record: SignedRecord): boolean {
     const known = this.states.get(recordId(record.body));
-    if (known?.standing !== 'pending') return false;
+    if (known?.status !== 'pending') return false;
     const author = this.authorOf(record);
     return known.writers.some((each) => each === author);
   }
@@ -156,16 +156,16 @@ export class Records {
     record: SignedRecord,
   ): { readonly state: RecordState; readonly verdict: Verdict } | 'void' {
     const id = recordId(record.body);
-    if (this.voids.has(id)) return 'void';
+    if (this.voidIds.has(id)) return 'void';
     const known = this.states.get(id);
-    if (known?.standing === 'active') return { state: known, verdict: 'active' };
-    const state = this.stateOf(id, record);
+    if (known?.status === 'active') return { state: known, verdict: 'active' };
+    const state = this.validatedState(id, record);
     if (state === undefined) return 'void';
-    const predecessors = this.known(record.body.predecessors);
+    const predecessors = this.knownStates(record.body.predecessors);
     state.predecessors = predecessors;
-    state.missing = record.body.predecessors.length - predecessors.length;
-    const active = predecessors.filter((each) => each.standing === 'active').length;
-    state.inactive = record.body.predecessors.length - active;
+    state.missingCount = record.body.predecessors.length - predecessors.length;
+    const active = predecessors.filter((each) => each.status === 'active').length;
+    state.inactiveCount = record.body.predecessors.length - active;
     // Consider only this copy's signer. If an earlier copy of the record had had the required signer, the record would
     // already be active.
     const author = this.authorOf(record);
@@ -174,23 +174,23 @@ export class Records {
   }
 
   /** Returns copies of the pending records that would become active if `state` were added, predecessors first. */
-  previewFollowers(state: RecordState): readonly RecordState[] {
+  previewSuccessors(state: RecordState): readonly RecordState[] {
     const waiters = new Set(this.waiting.get(state.id));
     const activated = new Map([[state.id, state]]);
     for (const parent of activated.keys()) {
-      for (const follower of this.states.get(parent)?.followers ?? waiters) {
-        if (follower.standing !== 'pending' || activated.has(follower.id)) continue;
-        const { id, partition, prefix, version, owner, kind, predecessors } = follower;
+      for (const successor of this.states.get(parent)?.successors ?? waiters) {
+        if (successor.status !== 'pending' || activated.has(successor.id)) continue;
+        const { id, partition, prefix, version, owner, kind, predecessors } = successor;
         const copy = new RecordState(id, partition, prefix, version, owner, kind);
-        const arriving = waiters.has(follower) ? [state] : [];
+        const arriving = waiters.has(successor) ? [state] : [];
         copy.predecessors = [...predecessors, ...arriving].map(
           (each) => activated.get(each.id) ?? each,
         );
-        copy.missing = follower.missing - arriving.length;
-        copy.inactive = copy.predecessors.filter(
-          (each) => each.standing !== 'active' && !activated.has(each.id),
+        copy.missingCount = successor.missingCount - arriving.length;
+        copy.inactiveCount = copy.predecessors.filter(
+          (each) => each.status !== 'active' && !activated.has(each.id),
         ).length;
-        copy.writers = follower.writers;
+        copy.writers = successor.writers;
         if (verdictOf(copy) === 'active') activated.set(id, copy);
       }
     }
@@ -198,33 +198,33 @@ export class Records {
   }
 
   /** Stores a new record, and returns the immediate verdicts on it and on the records that waited for it. */
-  private admit(id: RecordId, record: SignedRecord): Work[] {
+  private insert(id: RecordId, record: SignedRecord): WorkItem[] {
     const waiters = this.waiting.take(id);
-    const state = this.stateOf(id, record);
+    const state = this.validatedState(id, record);
     if (state === undefined) {
-      this.voids.add(id);
+      this.voidIds.add(id);
       return waiters.map((waiter) => [waiter, 'void']);
     }
     this.states.set(id, state);
-    if (state.kind === 'pool') this.adding.set(state, record);
+    if (state.kind === 'pool') this.poolAdditions.set(state, record);
     for (const predecessor of record.body.predecessors) this.link(state, predecessor);
-    this.witness(state, record);
-    lead(waiters, state);
+    this.recordWriter(state, record);
+    linkWaiters(waiters, state);
     return [...waiters, state].flatMap(verdictItems);
   }
 
   /** Creates the root records of the pool that a newly active record adds or grows. They become active with it. */
-  private foundedBy(record: SignedRecord): Work[] {
+  private createPoolRoots(record: SignedRecord): WorkItem[] {
     const isGrowth = additionIn(record)?.body.grows !== undefined;
     const bodies = addedRoots(record).filter(({ pool, prefix }) =>
-      isGrowth ? this.partitions.grow(pool, prefixOf(prefix)) : this.partitions.found(pool),
+      isGrowth ? this.partitions.grow(pool, prefixOf(prefix)) : this.partitions.addPool(pool),
     );
-    return bodies.flatMap((body): Work[] => {
+    return bodies.flatMap((body): WorkItem[] => {
       const id = recordId(body);
       if (this.states.has(id) || this.isOld(body)) return [];
-      const root = this.describe(id, body, prefixOf(body.prefix));
+      const root = this.createState(id, body, prefixOf(body.prefix));
       this.states.set(id, root);
-      lead(this.waiting.take(id), root);
+      linkWaiters(this.waiting.take(id), root);
       return [[root, 'active']];
     });
   }
@@ -233,36 +233,36 @@ export class Records {
     const predecessor = this.states.get(id);
     if (predecessor === undefined) {
       this.waiting.add(id, state);
-      state.missing += 1;
-      state.inactive += 1;
+      state.missingCount += 1;
+      state.inactiveCount += 1;
     } else {
-      follow(state, predecessor);
-      if (predecessor.standing !== 'active') state.inactive += 1;
+      linkPredecessor(state, predecessor);
+      if (predecessor.status !== 'active') state.inactiveCount += 1;
     }
   }
 
-  private settle(work: Work[], activate: (state: RecordState) => void): void {
+  private applyVerdicts(work: WorkItem[], activate: (state: RecordState) => void): void {
     for (let item = work.pop(); item !== undefined; item = work.pop()) {
       const [state, verdict] = item;
-      if (state.standing !== 'pending') continue;
+      if (state.status !== 'pending') continue;
       if (verdict === 'active') activate(state);
-      state.standing = verdict;
-      state.writers = none;
+      state.status = verdict;
+      state.writers = emptyList;
       if (verdict === 'void') {
         this.states.delete(state.id);
-        this.voids.add(state.id);
+        this.voidIds.add(state.id);
       }
-      for (const follower of state.followers) {
-        follower.inactive -= 1;
-        if (verdict === 'void') work.push([follower, 'void']);
-        else work.push(...verdictItems(follower));
+      for (const successor of state.successors) {
+        successor.inactiveCount -= 1;
+        if (verdict === 'void') work.push([successor, 'void']);
+        else work.push(...verdictItems(successor));
       }
-      const added = verdict === 'active' ? this.adding.get(state) : undefined;
-      if (added !== undefined) work.push(...this.foundedBy(added));
+      const added = verdict === 'active' ? this.poolAdditions.get(state) : undefined;
+      if (added !== undefined) work.push(...this.createPoolRoots(added));
     }
   }
 
-  private witness(state: RecordState, record: SignedRecord): void {
+  private recordWriter(state: RecordState, record: SignedRecord): void {
     const author = this.authorOf(record);
     if (author === undefined) {
       if (record.certificate !== undefined)
@@ -287,40 +287,40 @@ export class Records {
   }
 
   /** Creates a record's state, not yet linked to its predecessors. Undefined if it is already known to be void. */
-  private stateOf(id: RecordId, record: SignedRecord): RecordState | undefined {
+  private validatedState(id: RecordId, record: SignedRecord): RecordState | undefined {
     const { body } = record;
     const { network, kind, predecessors } = body;
     const root = kind === 'genesis';
     if (network !== this.network || root || predecessors.length === 0) return undefined;
     if (needsCertificate(kind) && this.certified === undefined) return undefined;
-    if (predecessors.some((each) => this.voids.has(each))) return undefined;
+    if (predecessors.some((each) => this.voidIds.has(each))) return undefined;
     const prefix = parseCidr(body.prefix);
-    if (!prefix.ok || (kind === 'pool' && !this.mayAdd(record, prefix.value))) return undefined;
-    return this.isOld(body) ? undefined : this.describe(id, body, prefix.value);
+    if (!prefix.ok || (kind === 'pool' && !this.mayAddPool(record, prefix.value))) return undefined;
+    return this.isOld(body) ? undefined : this.createState(id, body, prefix.value);
   }
 
   /** True if the record carries a valid pool request and covers the keystone, whose owner alone may add pools. */
-  private mayAdd(record: SignedRecord, prefix: Prefix): boolean {
+  private mayAddPool(record: SignedRecord, prefix: Prefix): boolean {
     return (
       additionIn(record) !== undefined && this.partitions.hasKeystone(record.body.pool, prefix)
     );
   }
 
-  private describe(
+  private createState(
     id: RecordId,
     body: Pick<RecordBody, 'owner' | 'pool' | 'version' | 'kind'>,
     prefix: Prefix,
   ): RecordState {
     let owner = this.owners.get(body.owner);
     if (owner === undefined) {
-      owner = { member: body.owner, live: new Set() };
+      owner = { member: body.owner, liveRecords: new Set() };
       this.owners.set(body.owner, owner);
     }
-    const partition = this.partitions.of(body.pool, prefix);
+    const partition = this.partitions.ensure(body.pool, prefix);
     return new RecordState(id, partition, prefix, body.version, owner, body.kind);
   }
 
-  private known(ids: readonly RecordId[]): readonly RecordState[] {
+  private knownStates(ids: readonly RecordId[]): readonly RecordState[] {
     return ids.map((id) => this.states.get(id)).filter((state) => state !== undefined);
   }
 }
@@ -329,7 +329,7 @@ export class Records {
  * Classifies a record, and returns its verdict as an item for the work list. Returns no item while the record is
  * pending.
  */
-function verdictItems(state: RecordState): Work[] {
+function verdictItems(state: RecordState): WorkItem[] {
   const verdict = verdictOf(state);
   return verdict === 'pending' ? [] : [[state, verdict]];
 }

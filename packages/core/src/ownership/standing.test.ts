@@ -5,53 +5,64 @@ import { recordId } from '../entries/index.ts';
 import type { RecordBody, RecordId, SignedRecord } from '../entries/types.ts';
 import { type History, history } from '../testing/arbitraries/index.ts';
 import { createView } from './index.ts';
-import { all, by, follow, picture, pool, upper, viewOf } from './testRecords.ts';
+import {
+  formatPieces,
+  pool,
+  signedBy,
+  successorRecord,
+  upperHalf,
+  viewOf,
+  wholePool,
+} from './testRecords.ts';
 import type { OwnershipView } from './types.ts';
 
-const lie = follow([all], '10.0.0.0/16', 'eve');
+const lie = successorRecord([wholePool], '10.0.0.0/16', 'eve');
 const ids = (...bodies: readonly RecordBody[]): readonly RecordId[] => bodies.map(recordId);
 
 describe('upholding a record', () => {
   test('ends the dispute, and voids the conflicting record with all its successors', () => {
-    const view = viewOf(all);
-    const heir = follow([lie], '10.0.128.0/18', 'fay');
-    for (const record of [by('ann', upper), by('ann', lie), by('eve', heir)]) view.add(record);
+    const view = viewOf(wholePool);
+    const heir = successorRecord([lie], '10.0.128.0/18', 'fay');
+    for (const record of [signedBy('ann', upperHalf), signedBy('ann', lie), signedBy('eve', heir)])
+      view.add(record);
     expect(view.lookup(pool, '10.0.128.0/18')).toMatchObject({ owner: 'fay', disputed: true });
-    view.uphold(ids(upper));
-    expect(picture(view.pieces(pool))).toEqual(['10.0.0.0/17 @1 ann', '10.0.128.0/17 @2 bob']);
+    view.uphold(ids(upperHalf));
+    expect(formatPieces(view.pieces(pool))).toEqual(['10.0.0.0/17 @1 ann', '10.0.128.0/17 @2 bob']);
     expect(view.disputes()).toEqual([]);
-    expect([lie, heir, upper].map((body) => view.status(recordId(body)))).toEqual([
+    expect([lie, heir, upperHalf].map((body) => view.status(recordId(body)))).toEqual([
       'fallen',
       'fallen',
       'active',
     ]);
     expect(view.shares(pool).get('eve')).toBeUndefined();
-    expect(view.assess(by('ann', lie))).toBe('void');
-    expect(view.assess(by('fay', follow([heir], '10.0.128.0/18', 'gus')))).toBe('void');
+    expect(view.assess(signedBy('ann', lie))).toBe('void');
+    expect(view.assess(signedBy('fay', successorRecord([heir], '10.0.128.0/18', 'gus')))).toBe(
+      'void',
+    );
   });
 
   test('is undone when the resolution no longer counts', () => {
-    const view = viewOf(all);
-    for (const record of [by('ann', upper), by('ann', lie)]) view.add(record);
+    const view = viewOf(wholePool);
+    for (const record of [signedBy('ann', upperHalf), signedBy('ann', lie)]) view.add(record);
     const before = view.canonicalBytes();
-    view.uphold(ids(upper));
+    view.uphold(ids(upperHalf));
     expect(view.canonicalBytes()).not.toEqual(before);
     view.uphold([]);
     expect(view.canonicalBytes()).toEqual(before);
   });
 
   test('voids later conflicting grants, and lets its owner grant the space onward', () => {
-    const view = viewOf(all);
-    view.add(by('ann', upper));
-    view.uphold(ids(upper));
+    const view = viewOf(wholePool);
+    view.add(signedBy('ann', upperHalf));
+    view.uphold(ids(upperHalf));
     for (const prefix of ['10.0.0.0/16', '10.0.128.0/17', '10.0.192.0/26']) {
-      const again = by('ann', follow([all], prefix, 'gus'));
+      const again = signedBy('ann', successorRecord([wholePool], prefix, 'gus'));
       expect(view.assess(again)).toBe('void');
       expect(view.add(again)).toEqual({ changed: [], disputes: [] });
     }
-    view.add(by('ann', follow([all], '10.0.0.0/18', 'cid')));
-    view.add(by('bob', follow([upper], '10.0.128.0/18', 'dan')));
-    expect(picture(view.pieces(pool))).toEqual([
+    view.add(signedBy('ann', successorRecord([wholePool], '10.0.0.0/18', 'cid')));
+    view.add(signedBy('bob', successorRecord([upperHalf], '10.0.128.0/18', 'dan')));
+    expect(formatPieces(view.pieces(pool))).toEqual([
       '10.0.0.0/18 @2 cid',
       '10.0.64.0/18 @1 ann',
       '10.0.128.0/18 @3 dan',
@@ -60,22 +71,27 @@ describe('upholding a record', () => {
   });
 
   test('also upholds its predecessors, and the first of two conflicting records wins', () => {
-    const view = viewOf(all);
+    const view = viewOf(wholePool);
     const [one, other] = [
-      follow([upper], '10.0.128.0/18', 'cid'),
-      follow([lie], '10.0.0.0/18', 'dan'),
+      successorRecord([upperHalf], '10.0.128.0/18', 'cid'),
+      successorRecord([lie], '10.0.0.0/18', 'dan'),
     ];
-    for (const record of [by('ann', upper), by('ann', lie), by('bob', one), by('eve', other)]) {
+    for (const record of [
+      signedBy('ann', upperHalf),
+      signedBy('ann', lie),
+      signedBy('bob', one),
+      signedBy('eve', other),
+    ]) {
       view.add(record);
     }
-    expect(view.compatible(ids(one, other, upper))).toEqual(ids(one, upper));
+    expect(view.compatible(ids(one, other, upperHalf))).toEqual(ids(one, upperHalf));
     expect(view.compatible(ids(other, one))).toEqual(ids(other));
     view.uphold(ids(one, other));
     expect(view.status(recordId(other))).toBe('fallen');
-    expect(view.status(recordId(upper))).toBe('active');
+    expect(view.status(recordId(upperHalf))).toBe('active');
     view.uphold(ids(other, one));
-    expect(view.status(recordId(upper))).toBe('fallen');
-    expect(picture(view.pieces(pool))).toEqual([
+    expect(view.status(recordId(upperHalf))).toBe('fallen');
+    expect(formatPieces(view.pieces(pool))).toEqual([
       '10.0.0.0/18 @3 dan',
       '10.0.64.0/18 @2 eve',
       '10.0.128.0/17 @2 eve',
@@ -83,38 +99,51 @@ describe('upholding a record', () => {
   });
 
   test('takes its addresses from holdings that do not descend from it', () => {
-    const view = viewOf(all);
-    const home = follow([upper], '10.0.128.0/18', 'ann');
-    for (const record of [by('ann', upper), by('ann', lie), by('bob', home)]) view.add(record);
+    const view = viewOf(wholePool);
+    const home = successorRecord([upperHalf], '10.0.128.0/18', 'ann');
+    for (const record of [signedBy('ann', upperHalf), signedBy('ann', lie), signedBy('bob', home)])
+      view.add(record);
     const held = (body: RecordBody, prefix = body.prefix): readonly string[] | undefined =>
-      view.lostTo(ids(upper), { prefix, record: recordId(body) });
+      view.lostTo(ids(upperHalf), { prefix, record: recordId(body) });
     expect(held(lie)).toEqual(['10.0.128.0/17']);
     expect(held(lie, '10.0.0.0/18')).toEqual([]);
-    expect(held(all, '10.0.192.0/26')).toEqual(['10.0.192.0/26']);
-    expect(held(upper)).toEqual([]);
+    expect(held(wholePool, '10.0.192.0/26')).toEqual(['10.0.192.0/26']);
+    expect(held(upperHalf)).toEqual([]);
     expect(held(home)).toEqual([]);
-    expect(view.lostTo(ids(upper), { prefix: '10.0.128.0/17', record: 'unknown' })).toBe(undefined);
+    expect(view.lostTo(ids(upperHalf), { prefix: '10.0.128.0/17', record: 'unknown' })).toBe(
+      undefined,
+    );
   });
 
   test('takes space from successors of a conflicting record, but not from a record that merges it with other space', () => {
-    const view = viewOf(all);
-    const later = follow([lie], '10.0.128.0/18', 'fay');
-    const lower = follow([all], '10.0.0.0/17', 'bob');
-    const whole = follow([lower, upper], '10.0.0.0/16', 'bob');
-    for (const record of [by('ann', upper), by('ann', lower), by('bob', whole)]) view.add(record);
-    for (const record of [by('ann', lie), by('eve', later)]) view.add(record);
+    const view = viewOf(wholePool);
+    const later = successorRecord([lie], '10.0.128.0/18', 'fay');
+    const lower = successorRecord([wholePool], '10.0.0.0/17', 'bob');
+    const whole = successorRecord([lower, upperHalf], '10.0.0.0/16', 'bob');
+    for (const record of [
+      signedBy('ann', upperHalf),
+      signedBy('ann', lower),
+      signedBy('bob', whole),
+    ])
+      view.add(record);
+    for (const record of [signedBy('ann', lie), signedBy('eve', later)]) view.add(record);
     const held = (body: RecordBody): readonly string[] | undefined =>
-      view.lostTo(ids(upper), { prefix: body.prefix, record: recordId(body) });
+      view.lostTo(ids(upperHalf), { prefix: body.prefix, record: recordId(body) });
     expect(held(later)).toEqual(['10.0.128.0/18']);
     expect(held(whole)).toEqual([]);
   });
 
   test('is skipped without side effects if it descends from two conflicting records', () => {
-    const view = viewOf(all);
-    const lower = follow([lie], '10.0.0.0/17', 'eve');
-    const other = follow([all], '10.0.128.0/17', 'eve');
-    const both = follow([lower, other], '10.0.0.0/16', 'gus');
-    for (const record of [by('ann', lie), by('eve', lower), by('ann', other), by('eve', both)]) {
+    const view = viewOf(wholePool);
+    const lower = successorRecord([lie], '10.0.0.0/17', 'eve');
+    const other = successorRecord([wholePool], '10.0.128.0/17', 'eve');
+    const both = successorRecord([lower, other], '10.0.0.0/16', 'gus');
+    for (const record of [
+      signedBy('ann', lie),
+      signedBy('eve', lower),
+      signedBy('ann', other),
+      signedBy('eve', both),
+    ]) {
       view.add(record);
     }
     expect(view.compatible(ids(both, lie, other))).toEqual(ids(lie));
@@ -122,43 +151,51 @@ describe('upholding a record', () => {
   });
 
   test('stays in effect when a later record in the list cannot be upheld', () => {
-    const view = viewOf(all);
-    const [fay, gus] = ['fay', 'gus'].map((owner) => follow([all], '10.0.0.0/18', owner));
-    const half = follow([all], '10.0.128.0/17', 'eve');
-    const quarter = follow([half], '10.0.128.0/18', 'eve');
-    const other = follow([all], '10.0.192.0/18', 'eve');
-    const both = follow([quarter, other], '10.0.128.0/17', 'dan');
-    for (const body of [fay, gus, half, other]) view.add(by('ann', body as RecordBody));
-    for (const body of [quarter, both]) view.add(by('eve', body));
+    const view = viewOf(wholePool);
+    const [fay, gus] = ['fay', 'gus'].map((owner) =>
+      successorRecord([wholePool], '10.0.0.0/18', owner),
+    );
+    const half = successorRecord([wholePool], '10.0.128.0/17', 'eve');
+    const quarter = successorRecord([half], '10.0.128.0/18', 'eve');
+    const other = successorRecord([wholePool], '10.0.192.0/18', 'eve');
+    const both = successorRecord([quarter, other], '10.0.128.0/17', 'dan');
+    for (const body of [fay, gus, half, other]) view.add(signedBy('ann', body as RecordBody));
+    for (const body of [quarter, both]) view.add(signedBy('eve', body));
     const [one, two] = [fay, gus] as [RecordBody, RecordBody];
     expect(view.compatible(ids(one, both, two))).toEqual(ids(one));
   });
 
   test('still protects its predecessors when a sibling record cannot be upheld', () => {
-    const view = viewOf(all);
-    const given = ['cid', 'dan'].map((owner) => follow([upper], '10.0.128.0/18', owner));
+    const view = viewOf(wholePool);
+    const given = ['cid', 'dan'].map((owner) =>
+      successorRecord([upperHalf], '10.0.128.0/18', owner),
+    );
     const [cid, dan] = given as [RecordBody, RecordBody];
-    for (const record of [by('ann', upper), by('ann', lie)]) view.add(record);
-    for (const body of given) view.add(by('bob', body));
+    for (const record of [signedBy('ann', upperHalf), signedBy('ann', lie)]) view.add(record);
+    for (const body of given) view.add(signedBy('bob', body));
     expect(view.compatible(ids(cid, dan, lie))).toEqual(ids(cid));
   });
 });
 
 test('a record is disputed if part of one of its predecessors was already granted', () => {
-  const view = viewOf(all);
-  const lower = follow([all], '10.0.0.0/17', 'bob');
-  const given = follow([lower], '10.0.0.0/18', 'cid');
-  for (const record of [by('ann', upper), by('ann', lower), by('bob', given)]) view.add(record);
-  expect(view.assess(by('bob', follow([lower, upper], '10.0.0.0/16', 'dan')))).toBe('disputed');
+  const view = viewOf(wholePool);
+  const lower = successorRecord([wholePool], '10.0.0.0/17', 'bob');
+  const given = successorRecord([lower], '10.0.0.0/18', 'cid');
+  for (const record of [signedBy('ann', upperHalf), signedBy('ann', lower), signedBy('bob', given)])
+    view.add(record);
+  expect(
+    view.assess(signedBy('bob', successorRecord([lower, upperHalf], '10.0.0.0/16', 'dan'))),
+  ).toBe('disputed');
 });
 
 test('the parties to a dispute include the current owners on each conflicting branch', () => {
-  const view = viewOf(all);
-  const half = follow([upper], '10.0.128.0/18', 'cid');
-  const rest = follow([upper], '10.0.192.0/18', 'dan');
-  for (const record of [by('ann', upper), by('bob', half), by('bob', rest)]) view.add(record);
+  const view = viewOf(wholePool);
+  const half = successorRecord([upperHalf], '10.0.128.0/18', 'cid');
+  const rest = successorRecord([upperHalf], '10.0.192.0/18', 'dan');
+  for (const record of [signedBy('ann', upperHalf), signedBy('bob', half), signedBy('bob', rest)])
+    view.add(record);
   expect(view.contenders(new Set())).toEqual([]);
-  view.add(by('ann', lie));
+  view.add(signedBy('ann', lie));
   const found = view.contenders(new Set(['bob']));
   expect(found.map(({ owner, byDistrusted }) => [owner, byDistrusted])).toEqual([
     ['eve', 0],

@@ -1,5 +1,5 @@
 /**
- * Determines which records a dispute resolution upholds, and which it overrules (`fallen`).
+ * Determines which records a dispute resolution upholds, and which it overrules (`isOverruled`).
  *
  * Upholding a record also upholds its ancestors. Any other record that takes the same addresses from the same
  * predecessor is overruled, and so are its descendants. If a donor signs the same space away again, each such record is
@@ -8,54 +8,56 @@
 
 import type { RecordId } from '../entries/types.ts';
 import { ClaimList } from './claimList.ts';
-import { type Claim, claimsOf, takenBy } from './lineage.ts';
+import { type Claim, claimsOf, claimsOnParent } from './lineage.ts';
 import type { Partition, RecordState } from './partition.ts';
 import { Placement } from './placement.ts';
 
 /** The upheld records, indexed to find those that conflict with them. */
-export class Standing {
+export class UpheldRecords {
   private readonly upheld = new Set<RecordState>();
   /** The upheld records, by predecessor. */
-  private readonly heirs = new Map<RecordState, ClaimList<RecordState>>();
+  private readonly upheldByParent = new Map<RecordState, ClaimList<RecordState>>();
 
   /** Upholds an active record and its ancestors. Returns false and changes nothing if that causes a conflict. */
   uphold(record: RecordState): boolean {
-    const fresh = this.ancestry(record);
-    for (const each of fresh) {
+    const newlyUpheld = this.ancestry(record);
+    for (const each of newlyUpheld) {
       this.upheld.add(each);
       for (const { parent, region } of claimsOf(each)) {
-        const list = this.heirs.get(parent) ?? new ClaimList([]);
+        const list = this.upheldByParent.get(parent) ?? new ClaimList([]);
         list.add(region, each);
-        this.heirs.set(parent, list);
+        this.upheldByParent.set(parent, list);
       }
     }
     // The newly upheld records may conflict with records upheld earlier or, if a Byzantine member signed them, with
     // each other.
-    if (!fresh.some((each) => this.isTaken(each, claimsOf(each)))) return true;
-    this.drop(fresh);
+    if (!newlyUpheld.some((each) => this.conflictsWithUpheld(each, claimsOf(each)))) return true;
+    this.drop(newlyUpheld);
     return false;
   }
 
   /** True if a record conflicts with an upheld one, or descends from an overruled one. Call it on predecessors first. */
-  isAgainst(record: RecordState, claims: readonly Claim[]): boolean {
-    return claims.some(({ parent }) => parent.fallen) || this.isTaken(record, claims);
+  overrules(record: RecordState, claims: readonly Claim[]): boolean {
+    return (
+      claims.some(({ parent }) => parent.isOverruled) || this.conflictsWithUpheld(record, claims)
+    );
   }
 
-  private isTaken(record: RecordState, claims: readonly Claim[]): boolean {
+  private conflictsWithUpheld(record: RecordState, claims: readonly Claim[]): boolean {
     return claims.some(({ parent, region }) => {
-      const heirs = this.heirs.get(parent);
-      return heirs !== undefined && heirs.against(region, record).length > 0;
+      const successors = this.upheldByParent.get(parent);
+      return successors !== undefined && successors.overlapsWith(region, record).length > 0;
     });
   }
 
   /** The record and its ancestors, without those that are already upheld. */
   private ancestry(record: RecordState): readonly RecordState[] {
     const found = new Set<RecordState>();
-    const open = [record];
-    for (let next = open.pop(); next !== undefined; next = open.pop()) {
+    const stack = [record];
+    for (let next = stack.pop(); next !== undefined; next = stack.pop()) {
       if (found.has(next) || this.upheld.has(next)) continue;
       found.add(next);
-      for (const { parent } of claimsOf(next)) open.push(parent);
+      for (const { parent } of claimsOf(next)) stack.push(parent);
     }
     return [...found];
   }
@@ -63,63 +65,66 @@ export class Standing {
   private drop(records: readonly RecordState[]): void {
     for (const each of records) this.upheld.delete(each);
     for (const parent of records.flatMap((each) => each.predecessors)) {
-      const left = parent.followers
+      const remaining = parent.successors
         .filter((each) => this.upheld.has(each))
-        .flatMap((each) => takenBy(each, parent));
-      this.heirs.set(parent, new ClaimList(left));
+        .flatMap((each) => claimsOnParent(each, parent));
+      this.upheldByParent.set(parent, new ClaimList(remaining));
     }
   }
 }
 
-/** The state that `restart` rebuilds besides the ownership trees. */
-interface Restarted {
-  readonly standing: Standing;
+/** The state that `rebuildTrees` rebuilds besides the ownership trees. */
+interface RebuildResult {
+  readonly upheldRecords: UpheldRecords;
   /** The records whose successors may overlap. */
   readonly suspects: ReadonlySet<RecordState>;
 }
 
 /**
- * Rebuilds the ownership trees from all active records, except those that upholding `stands` overrules. A dispute
+ * Rebuilds the ownership trees from all active records, except those that upholding `upheldIds` overrules. A dispute
  * resolution is rare and can affect any record, so it is not applied incrementally.
  */
-export function restart(
+export function rebuildTrees(
   active: Iterable<RecordState>,
   partitions: Iterable<Partition>,
-  stands: readonly RecordId[],
-): Restarted {
+  upheldIds: readonly RecordId[],
+): RebuildResult {
   for (const partition of partitions) partition.clear();
-  const records = inLineage(active);
+  const records = sortByVersion(active);
   for (const record of records) {
-    record.owner.live.clear();
-    record.pieces = 0;
+    record.owner.liveRecords.clear();
+    record.pieceCount = 0;
     record.claims = undefined;
   }
-  const standing = standingOf(records, stands);
+  const upheldRecords = upholdAll(records, upheldIds);
   const suspects = new Set<RecordState>();
   for (const record of records) {
     const claims = claimsOf(record);
-    const own = record.predecessors.length === 0 ? (record.owns ?? [record.prefix]) : [];
-    for (const prefix of own) new Placement(record, prefix, undefined);
-    record.fallen = standing.isAgainst(record, claims);
-    for (const { parent, region } of record.fallen ? [] : claims) {
-      if (new Placement(record, region, parent).suspicious) suspects.add(parent);
+    const rootPrefixes = record.predecessors.length === 0 ? (record.owns ?? [record.prefix]) : [];
+    for (const prefix of rootPrefixes) new Placement(record, prefix, undefined);
+    record.isOverruled = upheldRecords.overrules(record, claims);
+    for (const { parent, region } of record.isOverruled ? [] : claims) {
+      if (new Placement(record, region, parent).mayConflict) suspects.add(parent);
     }
   }
-  return { standing, suspects };
+  return { upheldRecords, suspects };
 }
 
-/** Upholds the records with the ids in `stands`. In a conflict, the earlier id wins. */
-export function standingOf(records: Iterable<RecordState>, stands: readonly RecordId[]): Standing {
+/** Upholds the records with the ids in `upheldIds`. In a conflict, the earlier id wins. */
+export function upholdAll(
+  records: Iterable<RecordState>,
+  upheldIds: readonly RecordId[],
+): UpheldRecords {
   const byId = new Map(Array.from(records, (record) => [record.id, record]));
-  const standing = new Standing();
-  for (const id of stands) {
+  const upheldRecords = new UpheldRecords();
+  for (const id of upheldIds) {
     const record = byId.get(id);
-    if (record !== undefined) standing.uphold(record);
+    if (record !== undefined) upheldRecords.uphold(record);
   }
-  return standing;
+  return upheldRecords;
 }
 
 /** Sorts records by version, which puts predecessors first. */
-export function inLineage(records: Iterable<RecordState>): readonly RecordState[] {
+export function sortByVersion(records: Iterable<RecordState>): readonly RecordState[] {
   return [...records].sort((a, b) => a.version - b.version);
 }

@@ -17,7 +17,7 @@ export function root(prefix: string, owner: string, inPool: string = pool): Reco
 }
 
 /** A record that follows these, written by the owner of the first. */
-export function follow(
+export function successorRecord(
   predecessors: readonly RecordBody[],
   prefix: string,
   owner: string,
@@ -30,7 +30,7 @@ export function follow(
 }
 
 /** Signs a record as `writer`, whether or not that member is entitled to. */
-export function by(writer: string, body: RecordBody): SignedRecord {
+export function signedBy(writer: string, body: RecordBody): SignedRecord {
   return signRecord(fakeSigner(writer), body);
 }
 
@@ -40,13 +40,13 @@ export function viewOf(...roots: readonly RecordBody[]): OwnershipView {
 }
 
 /** Formats pieces as short strings, such as `10.0.0.0/17 @1 ann`. */
-export function picture(pieces: Iterable<Ownership>): readonly string[] {
+export function formatPieces(pieces: Iterable<Ownership>): readonly string[] {
   return Array.from(pieces, ({ prefix, version, owner, disputed }) => {
     return `${prefix} @${version} ${owner}${disputed ? ' disputed' : ''}`;
   });
 }
 
 /** The root record by which ann owns the whole pool. */
-export const all: RecordBody = root('10.0.0.0/16', 'ann');
+export const wholePool: RecordBody = root('10.0.0.0/16', 'ann');
 /** The record by which ann grants the upper half of the pool to bob. */
-export const upper: RecordBody = follow([all], '10.0.128.0/17', 'bob');
+export const upperHalf: RecordBody = successorRecord([wholePool], '10.0.128.0/17', 'bob');

@@ -19,12 +19,12 @@ import { additionIn } from '../entries/addition.ts';
 import type { RecordBody, RecordId, RecordKind, SignedRecord } from '../entries/types.ts';
 import { Changes, ownershipOf } from './changes.ts';
 import { compareText, contendersOf, Equivocations, equivocates } from './equivocations.ts';
-import { claimsOf, comesFrom } from './lineage.ts';
+import { claimsOf, descendsFrom } from './lineage.ts';
 import type { Owner, RecordState } from './partition.ts';
 import { Placement } from './placement.ts';
 import { Partitions } from './pools.ts';
 import { type Certified, Records } from './records.ts';
-import { inLineage, restart, Standing, standingOf } from './standing.ts';
+import { rebuildTrees, sortByVersion, UpheldRecords, upholdAll } from './standing.ts';
 import type {
   Added,
   BaseRecord,
@@ -80,29 +80,29 @@ class View implements OwnershipView {
   /** The ids last passed to `uphold`. */
   private upheld: readonly RecordId[] = [];
   private upheldIds: ReadonlySet<RecordId> = new Set();
-  private standing = new Standing();
+  private upheldRecords = new UpheldRecords();
   /** True if the trees must be rebuilt, because the dispute resolutions changed or an upheld record arrived. */
   private isStale = false;
   /** Cache of `shares` by pool, cleared when a record of that pool becomes active. Reads far outnumber changes. */
-  private readonly sharesOf = new Map<string, ReadonlyMap<MemberId, bigint>>();
+  private readonly shareCache = new Map<string, ReadonlyMap<MemberId, bigint>>();
 
   /** Records that a dispute resolution overruled before the checkpoint. */
-  private readonly fallen: ReadonlySet<RecordId>;
+  private readonly overruledIds: ReadonlySet<RecordId>;
 
   constructor({ network, roots, certified, registerOf, authorities, base }: ViewOptions) {
     this.network = network;
     this.partitions = new Partitions(roots);
     this.records = new Records(network, this.partitions, certified, registerOf, authorities);
     this.hasBase = base !== undefined;
-    this.fallen = new Set(base?.fallen);
+    this.overruledIds = new Set(base?.fallen);
     this.added.push(...(base?.added ?? []));
     const first = base
       ? this.records.addBase(base.records)
       : roots.map((body) => this.records.addRoot(body));
     for (const root of first) {
       for (const prefix of root.owns ?? [root.prefix]) {
-        const { suspicious } = new Placement(root, prefix, undefined);
-        if (suspicious) throw new Error(`two roots own addresses of ${formatPrefix(prefix)}`);
+        const { mayConflict } = new Placement(root, prefix, undefined);
+        if (mayConflict) throw new Error(`two roots own addresses of ${formatPrefix(prefix)}`);
       }
     }
   }
@@ -123,114 +123,114 @@ class View implements OwnershipView {
     return changes.result();
   }
 
-  uphold(stands: readonly RecordId[]): void {
-    if (stands === this.upheld || (stands.length === 0 && this.upheld.length === 0)) return;
-    this.upheld = stands;
-    this.upheldIds = new Set(stands);
+  uphold(upheldIds: readonly RecordId[]): void {
+    if (upheldIds === this.upheld || (upheldIds.length === 0 && this.upheld.length === 0)) return;
+    this.upheld = upheldIds;
+    this.upheldIds = new Set(upheldIds);
     this.isStale = true;
   }
 
   contenders(distrusted: ReadonlySet<MemberId>): readonly Contender[] {
     const donors = new Set(this.disputes().map(({ signer }) => signer));
-    return contendersOf(inLineage(this.records.active()), donors, distrusted);
+    return contendersOf(sortByVersion(this.records.active()), donors, distrusted);
   }
 
   compatible(records: readonly RecordId[]): readonly RecordId[] {
-    const standing = standingOf(this.records.active(), this.upheld);
+    const upheldRecords = upholdAll(this.records.active(), this.upheld);
     return records.filter((id) => {
       const record = this.records.get(id);
-      return record !== undefined && standing.uphold(record);
+      return record !== undefined && upheldRecords.uphold(record);
     });
   }
 
   lostTo(
-    stands: readonly RecordId[],
-    held: { readonly prefix: Cidr; readonly record: RecordId },
+    upheldIds: readonly RecordId[],
+    holding: { readonly prefix: Cidr; readonly record: RecordId },
   ): readonly Cidr[] | undefined {
-    const record = this.records.get(held.record);
-    const prefix = prefixOf(held.prefix);
+    const record = this.records.get(holding.record);
+    const prefix = prefixOf(holding.prefix);
     const lost: Cidr[] = [];
-    for (const id of stands) {
+    for (const id of upheldIds) {
       const other = this.records.get(id);
       if (other === undefined || !overlaps(other.prefix, prefix)) continue;
-      if (record === undefined || record.standing === 'pending') return undefined;
+      if (record === undefined || record.status === 'pending') return undefined;
       if (other.partition !== record.partition) continue;
       const region = covers(other.prefix, prefix) ? prefix : other.prefix;
-      if (!comesFrom(record, region, other)) lost.push(formatPrefix(region));
+      if (!descendsFrom(record, region, other)) lost.push(formatPrefix(region));
     }
     return lost;
   }
 
   assess(record: SignedRecord): 'active' | 'pending' | 'void' | 'disputed' {
-    this.settle();
+    this.rebuildIfStale();
     const preview = this.records.preview(record);
     if (preview === 'void') return 'void';
     const { state, verdict } = preview;
     if (verdict !== 'active') return verdict;
     const claims = claimsOf(state);
-    if (this.standing.isAgainst(state, claims)) return 'void';
-    const usual = claims.every(({ parent, region }) => {
-      return state.partition.isUndisputed(region, state.standing === 'active' ? undefined : parent);
+    if (this.upheldRecords.overrules(state, claims)) return 'void';
+    const isUndisputed = claims.every(({ parent, region }) => {
+      return state.partition.isUndisputed(region, state.status === 'active' ? undefined : parent);
     });
-    if (!usual && equivocates(state, claims)) return 'disputed';
+    if (!isUndisputed && equivocates(state, claims)) return 'disputed';
     // Also check the records that wait for this one, because they may take the same addresses from the same
     // predecessor.
-    for (const follower of this.records.previewFollowers(state)) {
-      const later = claimsOf(follower);
-      follower.fallen = this.standing.isAgainst(follower, later);
-      const conflicts = later.some(({ parent, region }) =>
+    for (const successor of this.records.previewSuccessors(state)) {
+      const successorClaims = claimsOf(successor);
+      successor.isOverruled = this.upheldRecords.overrules(successor, successorClaims);
+      const conflicts = successorClaims.some(({ parent, region }) =>
         claims.some((own) => own.parent === parent && overlaps(own.region, region)),
       );
-      if (conflicts && !follower.fallen) return 'disputed';
+      if (conflicts && !successor.isOverruled) return 'disputed';
     }
     return 'active';
   }
 
   lookup(pool: string, prefix: Cidr): Ownership | undefined {
-    const wanted = parsePrefix(prefix);
-    if (!wanted.ok) return undefined;
-    this.settle();
-    const piece = this.partitions.around(pool, wanted.value)?.pieceAround(wanted.value);
+    const target = parsePrefix(prefix);
+    if (!target.ok) return undefined;
+    this.rebuildIfStale();
+    const piece = this.partitions.covering(pool, target.value)?.pieceContaining(target.value);
     return piece === undefined ? undefined : ownershipOf(pool, piece);
   }
 
   ownerOf({ pool, prefix }: Pick<RecordBody, 'pool' | 'prefix'>): MemberId | undefined {
-    const wanted = prefixOf(prefix);
-    this.settle();
-    return this.partitions.around(pool, wanted)?.ownerOf(wanted);
+    const target = prefixOf(prefix);
+    this.rebuildIfStale();
+    return this.partitions.covering(pool, target)?.ownerOf(target);
   }
 
   *ownedBy(owner: MemberId): Generator<Ownership, void> {
-    this.settle();
+    this.rebuildIfStale();
     const known = this.records.owner(owner);
     if (known !== undefined) yield* piecesOf(known);
   }
 
   *pieces(pool: string): Generator<Ownership, void> {
-    this.settle();
-    for (const partition of this.partitions.named(pool)) {
+    this.rebuildIfStale();
+    for (const partition of this.partitions.byName(pool)) {
       for (const piece of partition.piecesWithin(partition.base)) yield ownershipOf(pool, piece);
     }
   }
 
   shares(pool: string): ReadonlyMap<MemberId, bigint> {
-    this.settle();
-    let shares = this.sharesOf.get(pool);
+    this.rebuildIfStale();
+    let shares = this.shareCache.get(pool);
     if (shares === undefined) {
-      const sizes = this.partitions.named(pool).flatMap((partition) => [...partition.shares]);
+      const sizes = this.partitions.byName(pool).flatMap((partition) => [...partition.shares]);
       shares = new Map(sizes.map(([owner, size]) => [owner.member, size]));
-      this.sharesOf.set(pool, shares);
+      this.shareCache.set(pool, shares);
     }
     return shares;
   }
 
   status(id: RecordId): RecordStatus | undefined {
-    if (this.fallen.has(id)) return 'fallen';
+    if (this.overruledIds.has(id)) return 'fallen';
     const state = this.records.get(id);
     if (state === undefined) return this.records.isVoid(id) ? 'void' : undefined;
-    this.settle();
-    if (state.fallen) return 'fallen';
-    return state.standing === 'active' && state.pieces === 0 ? 'dominated' : state.standing;
+    this.rebuildIfStale();
+    if (state.isOverruled) return 'fallen';
+    return state.status === 'active' && state.pieceCount === 0 ? 'dominated' : state.status;
   }
 
   kindOf(id: RecordId): RecordKind | undefined {
@@ -242,7 +242,7 @@ class View implements OwnershipView {
   }
 
   disputes(): readonly Dispute[] {
-    this.settle();
+    this.rebuildIfStale();
     return this.equivocations.list();
   }
 
@@ -261,11 +261,13 @@ class View implements OwnershipView {
       if (!records.has(id)) records.set(id, first);
       records.get(id)?.owns.push(piece.prefix);
     }
-    const fallen = [...this.records.active()].flatMap(({ id, fallen }) => (fallen ? [id] : []));
+    const overruledIds = [...this.records.active()].flatMap(({ id, isOverruled: overruledIds }) =>
+      overruledIds ? [id] : [],
+    );
     return {
       records: [...records.values()],
       added: this.added.toSorted((a, b) => (a.record < b.record ? -1 : 1)),
-      fallen: [...new Set([...this.fallen, ...fallen])].sort(),
+      fallen: [...new Set([...this.overruledIds, ...overruledIds])].sort(),
     };
   }
 
@@ -285,21 +287,21 @@ class View implements OwnershipView {
   }
 
   /** Rebuilds the ownership trees if they are stale. */
-  private settle(): void {
+  private rebuildIfStale(): void {
     if (!this.isStale) return;
     this.isStale = false;
-    this.sharesOf.clear();
-    const { standing, suspects } = restart(
+    this.shareCache.clear();
+    const { upheldRecords, suspects } = rebuildTrees(
       this.records.active(),
       this.partitions.values(),
       this.upheld,
     );
-    this.standing = standing;
+    this.upheldRecords = upheldRecords;
     this.equivocations = new Equivocations(suspects);
   }
 
   private activate(state: RecordState, changes: Changes): void {
-    const record = this.records.adds(state);
+    const record = this.records.poolAdditionOf(state);
     const addition = record && additionIn(record);
     if (addition !== undefined) {
       this.added.push({ record: state.id, version: state.version, addition });
@@ -309,19 +311,19 @@ class View implements OwnershipView {
     if (this.isStale) return;
     if (state.predecessors.length === 0) {
       const { changed } = new Placement(state, state.prefix, undefined);
-      changes.relabelled(state.partition, changed);
+      changes.addChanged(state.partition, changed);
     }
     const claims = claimsOf(state);
-    state.fallen = this.standing.isAgainst(state, claims);
-    if (state.fallen) return;
-    this.sharesOf.delete(state.partition.pool);
+    state.isOverruled = this.upheldRecords.overrules(state, claims);
+    if (state.isOverruled) return;
+    this.shareCache.delete(state.partition.pool);
     const suspects = new Set<RecordState>();
     for (const { parent, region } of claims) {
       const placement = new Placement(state, region, parent);
-      changes.relabelled(state.partition, placement.changed);
-      if (placement.suspicious) suspects.add(parent);
+      changes.addChanged(state.partition, placement.changed);
+      if (placement.mayConflict) suspects.add(parent);
     }
-    changes.disputed(this.equivocations.note(state, claims, suspects));
+    changes.addDisputes(this.equivocations.addRecord(state, claims, suspects));
   }
 }
 
@@ -330,17 +332,17 @@ class View implements OwnershipView {
  * others only where the owner granted part of a record.
  */
 function* piecesOf(owner: Owner): Generator<Ownership, void> {
-  const records = [...owner.live].sort(
+  const records = [...owner.liveRecords].sort(
     (a, b) => compareText(a.partition.pool, b.partition.pool) || comparePrefix(a.prefix, b.prefix),
   );
-  let around: RecordState | undefined;
+  let enclosing: RecordState | undefined;
   for (const record of records) {
     const { partition, prefix } = record;
-    const seen = around?.partition === partition && covers(around.prefix, prefix);
-    if (seen) continue;
-    around = record;
+    const isCovered = enclosing?.partition === partition && covers(enclosing.prefix, prefix);
+    if (isCovered) continue;
+    enclosing = record;
     for (const piece of partition.piecesWithin(prefix)) {
-      if (piece.node.top?.owner === owner) yield ownershipOf(partition.pool, piece);
+      if (piece.node.record?.owner === owner) yield ownershipOf(partition.pool, piece);
     }
   }
 }

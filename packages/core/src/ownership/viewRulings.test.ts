@@ -2,37 +2,46 @@
 import { describe, expect, test } from 'vitest';
 import { recordId } from '../entries/index.ts';
 import type { RecordBody } from '../entries/types.ts';
-import { all, by, follow, picture, pool, root, upper, viewOf } from './testRecords.ts';
+import {
+  formatPieces,
+  pool,
+  root,
+  signedBy,
+  successorRecord,
+  upperHalf,
+  viewOf,
+  wholePool,
+} from './testRecords.ts';
 import type { OwnershipView } from './types.ts';
 
-const lie = follow([all], '10.0.0.0/16', 'eve');
-const later = follow([lie], '10.0.0.0/18', 'fay');
+const lie = successorRecord([wholePool], '10.0.0.0/16', 'eve');
+const later = successorRecord([lie], '10.0.0.0/18', 'fay');
 
 /** Ann granted the upper half to Bob, and the whole pool to Eve. A resolution upholds the first grant. */
 function ruled(): OwnershipView {
-  const view = viewOf(all);
-  for (const record of [by('ann', upper), by('ann', lie)]) view.add(record);
+  const view = viewOf(wholePool);
+  for (const record of [signedBy('ann', upperHalf), signedBy('ann', lie)]) view.add(record);
   // Fills the cache with a result from before the resolution.
   view.shares(pool);
-  view.uphold([recordId(upper)]);
+  view.uphold([recordId(upperHalf)]);
   return view;
 }
 
 describe('the view reflects a dispute resolution', () => {
   const looks: readonly (readonly [string, (view: OwnershipView) => unknown, unknown])[] = [
     ['lookup', (view) => view.lookup(pool, '10.0.0.0/24')?.owner, 'ann'],
-    ['ownedBy', (view) => picture(view.ownedBy('ann')), ['10.0.0.0/17 @1 ann']],
-    ['ownedBy for the losing recipient', (view) => picture(view.ownedBy('eve')), []],
+    ['ownedBy', (view) => formatPieces(view.ownedBy('ann')), ['10.0.0.0/17 @1 ann']],
+    ['ownedBy for the losing recipient', (view) => formatPieces(view.ownedBy('eve')), []],
     [
       'pieces',
-      (view) => picture(view.pieces(pool)),
+      (view) => formatPieces(view.pieces(pool)),
       ['10.0.0.0/17 @1 ann', '10.0.128.0/17 @2 bob'],
     ],
     ['shares', (view) => [...view.shares(pool).keys()].sort(), ['ann', 'bob']],
     ['disputes', (view) => view.disputes(), []],
     ['status', (view) => view.status(recordId(lie)), 'fallen'],
-    ['status of the upheld record', (view) => view.status(recordId(upper)), 'active'],
-    ['assess', (view) => view.assess(by('eve', later)), 'void'],
+    ['status of the upheld record', (view) => view.status(recordId(upperHalf)), 'active'],
+    ['assess', (view) => view.assess(signedBy('eve', later)), 'void'],
     ['contenders', (view) => view.contenders(new Set()), []],
   ];
   test.each(looks)('in its first query: %s', (_name, look, expected) => {
@@ -42,8 +51,8 @@ describe('the view reflects a dispute resolution', () => {
   test('when further records arrive', () => {
     const view = ruled();
     expect(view.shares(pool).get('ann')).toBe(32_768n);
-    expect(view.add(by('eve', later))).toEqual({ changed: [], disputes: [] });
-    view.add(by('ann', follow([all], '10.0.0.0/18', 'cid')));
+    expect(view.add(signedBy('eve', later))).toEqual({ changed: [], disputes: [] });
+    view.add(signedBy('ann', successorRecord([wholePool], '10.0.0.0/18', 'cid')));
     expect([...view.shares(pool)].sort()).toEqual([
       ['ann', 16_384n],
       ['bob', 32_768n],
@@ -52,19 +61,19 @@ describe('the view reflects a dispute resolution', () => {
   });
 
   test('even if the upheld record arrives after the resolution', () => {
-    const view = viewOf(all);
-    view.add(by('ann', lie));
-    view.uphold([recordId(upper)]);
+    const view = viewOf(wholePool);
+    view.add(signedBy('ann', lie));
+    view.uphold([recordId(upperHalf)]);
     expect(view.lookup(pool, '10.0.0.0/24')?.owner).toBe('eve');
-    view.add(by('ann', upper));
-    expect(picture(view.pieces(pool))).toEqual(['10.0.0.0/17 @1 ann', '10.0.128.0/17 @2 bob']);
+    view.add(signedBy('ann', upperHalf));
+    expect(formatPieces(view.pieces(pool))).toEqual(['10.0.0.0/17 @1 ann', '10.0.128.0/17 @2 bob']);
   });
 });
 
 test('shares and disputes are cached until a change affects them', () => {
-  const view = viewOf(all);
-  const stands = [recordId(upper)];
-  for (const record of [by('ann', upper), by('ann', lie)]) view.add(record);
+  const view = viewOf(wholePool);
+  const stands = [recordId(upperHalf)];
+  for (const record of [signedBy('ann', upperHalf), signedBy('ann', lie)]) view.add(record);
   const look = (): readonly unknown[] => [view.shares(pool), view.disputes()];
   const isKept = (before: readonly unknown[]): boolean =>
     look().every((each, at) => each === before[at]);
@@ -76,38 +85,45 @@ test('shares and disputes are cached until a change affects them', () => {
   const settled = look();
   view.uphold(stands);
   expect(isKept(settled)).toBe(true);
-  view.add(by('ann', follow([all], '10.0.0.0/18', 'cid')));
+  view.add(signedBy('ann', successorRecord([wholePool], '10.0.0.0/18', 'cid')));
   expect(view.shares(pool)).not.toBe(settled[0]);
   expect(view.disputes()).toBe(settled[1]);
 });
 
 describe('a record that is unknown, void, or of another pool', () => {
   const other = root('10.0.0.0/16', 'ann', 'other');
-  const bad: RecordBody = follow([all], '10.0.0.0/18', 'gus', { version: 9 });
-  const view = viewOf(all, other);
-  for (const record of [by('ann', upper), by('ann', bad)]) view.add(record);
+  const bad: RecordBody = successorRecord([wholePool], '10.0.0.0/18', 'gus', { version: 9 });
+  const view = viewOf(wholePool, other);
+  for (const record of [signedBy('ann', upperHalf), signedBy('ann', bad)]) view.add(record);
   const odd = ['unknown', recordId(bad)];
 
   test('has no kind in kindOf, unlike a valid record', () => {
     expect(odd.map((id) => view.kindOf(id))).toEqual([undefined, undefined]);
-    expect([all, upper].map((body) => view.kindOf(recordId(body)))).toEqual(['genesis', 'grant']);
+    expect([wholePool, upperHalf].map((body) => view.kindOf(recordId(body)))).toEqual([
+      'genesis',
+      'grant',
+    ]);
   });
 
   test('conflicts with no other record, and cannot be upheld', () => {
-    expect(view.compatible([...odd, recordId(upper)])).toEqual([recordId(upper)]);
-    const held = { prefix: '10.0.128.0/17', record: recordId(all) };
+    expect(view.compatible([...odd, recordId(upperHalf)])).toEqual([recordId(upperHalf)]);
+    const held = { prefix: '10.0.128.0/17', record: recordId(wholePool) };
     expect(view.lostTo([...odd, recordId(other)], held)).toEqual([]);
-    expect(view.lostTo([...odd, recordId(upper)], held)).toEqual(['10.0.128.0/17']);
-    expect(view.lostTo([recordId(upper)], { ...held, record: recordId(bad) })).toBe(undefined);
+    expect(view.lostTo([...odd, recordId(upperHalf)], held)).toEqual(['10.0.128.0/17']);
+    expect(view.lostTo([recordId(upperHalf)], { ...held, record: recordId(bad) })).toBe(undefined);
   });
 
   test('is not reported by isVouched, unlike a pending record that was added with the same signer', () => {
-    expect(view.isVouched(by('ann', bad))).toBe(false);
-    expect(view.isVouched(by('ann', upper))).toBe(false);
-    const pending = follow([follow([upper], '10.0.128.0/18', 'cid')], '10.0.128.0/18', 'dan');
-    expect(view.isVouched(by('cid', pending))).toBe(false);
-    view.add(by('cid', pending));
-    expect(view.isVouched(by('cid', pending))).toBe(true);
-    expect(view.isVouched(by('eve', pending))).toBe(false);
+    expect(view.isVouched(signedBy('ann', bad))).toBe(false);
+    expect(view.isVouched(signedBy('ann', upperHalf))).toBe(false);
+    const pending = successorRecord(
+      [successorRecord([upperHalf], '10.0.128.0/18', 'cid')],
+      '10.0.128.0/18',
+      'dan',
+    );
+    expect(view.isVouched(signedBy('cid', pending))).toBe(false);
+    view.add(signedBy('cid', pending));
+    expect(view.isVouched(signedBy('cid', pending))).toBe(true);
+    expect(view.isVouched(signedBy('eve', pending))).toBe(false);
   });
 });
