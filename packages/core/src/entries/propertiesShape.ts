@@ -1,6 +1,6 @@
 /** Validates the shape and limits of pools and properties in entries. `Pools` checks whether a value suits its pool. */
 
-import { isWhole } from '../pool/bounds.ts';
+import { isIntegerBetween } from '../pool/bounds.ts';
 import { isCanonicalPrefix, poolProperties } from '../pool/table.ts';
 import { isRecord, matches, type Problem } from './shapeFields.ts';
 
@@ -31,7 +31,8 @@ export function poolDefinitionProblem(pool: unknown): Problem {
   if (!isRecord(pool)) return 'the pool is not a map';
   const { name, prefix, blockLength, subnet, durable, ownsExcluded, ...properties } = pool;
   if (!isCanonicalPrefix(prefix)) return 'the prefix of the pool is not a canonical CIDR prefix';
-  if (!isWhole(blockLength, 1, 128)) return 'the block length of the pool is out of bounds';
+  if (!isIntegerBetween(blockLength, 1, 128))
+    return 'the block length of the pool is out of bounds';
   if (subnet !== 'pool' && subnet !== 'block') return 'the subnet is neither of pool nor of block';
   if (Object.hasOwn(pool, 'durable') && durable !== 'only') return 'durable is not "only"';
   if (Object.hasOwn(pool, 'ownsExcluded') && ownsExcluded !== true)

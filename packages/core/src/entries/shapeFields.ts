@@ -1,4 +1,4 @@
-import { isWhole } from '../pool/bounds.ts';
+import { isIntegerBetween } from '../pool/bounds.ts';
 
 /** The highest record version or entry sequence. Honest members never reach it. */
 export const maxVersion: number = 2 ** 48;
@@ -31,7 +31,7 @@ export function matches(value: unknown, shape: RegExp): value is string {
 }
 
 export function isCount(value: unknown): boolean {
-  return isWhole(value, 1, maxVersion);
+  return isIntegerBetween(value, 1, maxVersion);
 }
 
 export function isListOf(

@@ -16,9 +16,9 @@ export { automaticSpans, rangeWarnings, usableBlocks, withheldSpans } from '../b
 export { formatPoolFile } from '../claims/layout/poolFile.ts';
 export { addedPrefixes } from '../entries/addition.ts';
 export { Pools } from '../membership/pools.ts';
-export { fittedBlockLength, largeBlockLength } from '../pool/blockSize.ts';
+export { autoBlockLength, largeBlockLength } from '../pool/blockSize.ts';
 export { refuseFence } from '../pool/pool.ts';
-export { fixedKeys, namesBlock } from '../pool/poolSpec.ts';
+export { fixedKeys, specifiesBlockLength } from '../pool/poolSpec.ts';
 export { withLiftableExclusions } from '../pool/properties.ts';
 export {
   checkLengths,

@@ -7,7 +7,7 @@ import type { Pool } from './types.ts';
 /** A block of a large pool has 2^6 addresses. */
 const largeBlockBits = 6;
 /** A smaller pool is cut into about this many blocks. */
-const wantedBlocks = 64;
+const targetBlockCount = 64;
 /** Up to this many usable addresses, a block is one address, so that no free address is stranded on another node. */
 const maxSingleAddressBlocks = 256;
 /**
@@ -29,9 +29,9 @@ export function largeBlockLength(pool: Pick<Pool, 'prefix'>): number {
  * Chooses a block length that suits the number of usable addresses in a valid pool. With `subnet=block`, each block is
  * a subnet, and so always gets the size that large pools use.
  */
-export function fittedBlockLength(pool: Pool): number {
-  const large = largeBlockLength(pool);
-  if (pool.subnet === 'block') return large;
+export function autoBlockLength(pool: Pool): number {
+  const largeLength = largeBlockLength(pool);
+  if (pool.subnet === 'block') return largeLength;
   const { prefix, range = [prefix], exclude = [] } = pool;
   const spansOf = (items: readonly string[]): Span[] => items.map((item) => must(parseSpan(item)));
   const withheld = spansOf([...(pool.static ?? []), ...exclude]);
@@ -39,5 +39,5 @@ export function fittedBlockLength(pool: Pool): number {
   const bits = bitsOf(prefixOf(prefix).family);
   if (usable <= (pool.static === undefined ? maxSingleAddressBlocks : maxSingleBlocksWithStatic))
     return bits;
-  return Math.max(large, bits - Math.round(Math.log2(usable / wantedBlocks)));
+  return Math.max(largeLength, bits - Math.round(Math.log2(usable / targetBlockCount)));
 }

@@ -9,6 +9,6 @@ export const maxCooldownMs: number = 24 * 3_600_000;
 export const maxStickyMs: number = 7 * 24 * 3_600_000;
 
 /** True for an integer between two inclusive bounds. */
-export function isWhole(value: unknown, min: number, max: number): value is number {
+export function isIntegerBetween(value: unknown, min: number, max: number): value is number {
   return Number.isInteger(value) && Number(value) >= min && Number(value) <= max;
 }

@@ -3,7 +3,7 @@
 const units = { s: 1000, m: 60_000, h: 3_600_000, d: 86_400_000 } as const;
 
 /** Spellings of each unit, and its milliseconds. A capital M alone is not among them: it could mean months. */
-const spellings: readonly (readonly [RegExp, number])[] = [
+const unitPatterns: readonly (readonly [RegExp, number])[] = [
   [/^(ms|msecs?|milliseconds?)$/i, 1],
   [/^(s|secs?|seconds?)$/i, units.s],
   [/^m$|^(mins?|minutes?)$/i, units.m],
@@ -22,9 +22,9 @@ export function parseDuration(text: string): number | undefined {
   let total = 0;
   do {
     const [term, amount, unit = ''] = /^(\d{1,9}(?:\.\d+)?|\.\d+)\s*([a-z]+)\s*/i.exec(rest) ?? [];
-    const size = spellings.find(([spelling]) => spelling.test(unit))?.[1];
-    if (term === undefined || size === undefined || unit === 'M') return undefined;
-    total += Number(amount) * size;
+    const unitMs = unitPatterns.find(([spelling]) => spelling.test(unit))?.[1];
+    if (term === undefined || unitMs === undefined || unit === 'M') return undefined;
+    total += Number(amount) * unitMs;
     rest = rest.slice(term.length);
   } while (rest !== '');
   return total < 1e6 * units.d ? Math.round(total) : undefined;
@@ -32,7 +32,7 @@ export function parseDuration(text: string): number | undefined {
 
 /** Whole seconds in the largest unit that holds them evenly: `90s`, `1h`. */
 export function durationText(ms: number): string {
-  const [unit = 's', size = 1000] =
+  const [unit = 's', unitMs = 1000] =
     Object.entries(units).findLast(([, each]) => ms >= each && ms % each === 0) ?? [];
-  return `${Math.round(ms / size)}${unit}`;
+  return `${Math.round(ms / unitMs)}${unit}`;
 }

@@ -33,12 +33,12 @@ export function editExclusions(
   sign: '+' | '-',
   operand: readonly Cidr[],
 ): Result<readonly Cidr[] | null> {
-  const [before, named] = [(current ?? []).map(prefixOf), operand.map(prefixOf)];
-  if (sign === '+') return ok(mergePrefixes([...before, ...named]).map(formatPrefix));
-  if (!named.some((prefix) => before.some((each) => overlaps(each, prefix)))) {
+  const [before, operands] = [(current ?? []).map(prefixOf), operand.map(prefixOf)];
+  if (sign === '+') return ok(mergePrefixes([...before, ...operands]).map(formatPrefix));
+  if (!operands.some((prefix) => before.some((each) => overlaps(each, prefix)))) {
     return refuse('bad-pool', `${operand.join(' ')} is not excluded`);
   }
-  const after = before.flatMap((each) => subtract(each, named));
+  const after = before.flatMap((each) => subtract(each, operands));
   return ok(after.length === 0 ? null : after.map(formatPrefix));
 }
 
@@ -61,6 +61,6 @@ export function exclusionsProblem(exclude: readonly Cidr[], prefix: Prefix): str
   if (merged.join() !== exclude.join()) {
     return `exclude must be merged and sorted: ${merged.join(', ')}`;
   }
-  const isAll = subtract(prefix, excluded).length === 0;
-  return isAll ? 'exclude leaves no address to allocate; exclude less' : undefined;
+  const excludesAll = subtract(prefix, excluded).length === 0;
+  return excludesAll ? 'exclude leaves no address to allocate; exclude less' : undefined;
 }

@@ -17,8 +17,8 @@ import { wrongTypeMessage } from '../options.ts';
 import { ok, type Refusal, type Result, refuse } from '../result.ts';
 import {
   conflictProblem,
-  onlyForContainers,
-  piecesProblem,
+  containersOnlyMessage,
+  fragmentationProblem,
   propertyProblem,
 } from './properties.ts';
 import type { Pool } from './types.ts';
@@ -41,20 +41,20 @@ export function checkPools(pools: readonly Pool[]): Result<readonly Pool[], Pool
     const checked = checkPool(pool);
     if (!checked.ok) return checked;
     for (const other of pools.slice(0, index)) {
-      const clash = clashOf(other, pool);
-      if (clash) return clash;
+      const conflict = findConflict(other, pool);
+      if (conflict) return conflict;
     }
   }
   return ok(pools);
 }
 
-function clashOf(a: Pool, b: Pool): Result<never, PoolRefusal> | undefined {
+function findConflict(a: Pool, b: Pool): Result<never, PoolRefusal> | undefined {
   if (a.name === b.name)
     return badPool(b.name, 'two pools have this name; use a different name for each');
   if (!overlaps(prefixOf(a.prefix), prefixOf(b.prefix))) return undefined;
-  const both = `pools ${a.name} (${a.prefix}) and ${b.name} (${b.prefix}) overlap`;
-  const meaning = 'an address could be allocated twice; choose prefixes that share no address';
-  return refuse('pools-overlap', `${both}: ${meaning}`);
+  const overlapText = `pools ${a.name} (${a.prefix}) and ${b.name} (${b.prefix}) overlap`;
+  const explanation = 'an address could be allocated twice; choose prefixes that share no address';
+  return refuse('pools-overlap', `${overlapText}: ${explanation}`);
 }
 
 /** Validates one pool, which may be untrusted input. Does not compare it with other pools. */
@@ -68,8 +68,8 @@ export function checkPool(pool: Pool): Result<Pool, PoolRefusal> {
   if (!parsed.ok) return badPool(pool.name, parsed.error.message);
   const special = specialRange(parsed.value);
   if (special) {
-    const shared = `${pool.prefix} overlaps ${special.range} (${special.meaning})`;
-    return badPool(pool.name, `${shared}, which containers cannot use; choose another prefix`);
+    const overlapText = `${pool.prefix} overlaps ${special.range} (${special.meaning})`;
+    return badPool(pool.name, `${overlapText}, which containers cannot use; choose another prefix`);
   }
   const problem = blockProblem(parsed.value, pool.blockLength);
   if (problem) return badPool(pool.name, problem);
@@ -79,21 +79,22 @@ export function checkPool(pool: Pool): Result<Pool, PoolRefusal> {
   if (pool.durable !== undefined && pool.durable !== 'only')
     return badPool(pool.name, 'durable must be "only"');
   if (pool.durable && pool.subnet === 'block')
-    return badPool(pool.name, onlyForContainers('subnet=block'));
-  const wrong = propertyProblem(pool, parsed.value) ?? conflictProblem(pool) ?? piecesProblem(pool);
-  return wrong === undefined ? ok(pool) : badPool(pool.name, wrong);
+    return badPool(pool.name, containersOnlyMessage('subnet=block'));
+  const settingProblem =
+    propertyProblem(pool, parsed.value) ?? conflictProblem(pool) ?? fragmentationProblem(pool);
+  return settingProblem === undefined ? ok(pool) : badPool(pool.name, settingProblem);
 }
 
 function blockProblem(prefix: Prefix, blockLength: number): string | undefined {
   const bits = bitsOf(prefix.family);
-  const shortest = Math.max(bits - maxBlockBits, prefix.length);
-  if (Number.isInteger(blockLength) && blockLength >= shortest && blockLength <= bits)
+  const minLength = Math.max(bits - maxBlockBits, prefix.length);
+  if (Number.isInteger(blockLength) && blockLength >= minLength && blockLength <= bits)
     return undefined;
-  const meaning =
+  const explanation =
     blockLength < prefix.length
       ? `blocks of /${blockLength} do not fit into ${formatPrefix(prefix)}`
       : `blocks of /${blockLength} are not possible: a block has 1 to ${2 ** maxBlockBits} addresses`;
-  return `${meaning}; choose a block length from ${shortest} to ${bits}`;
+  return `${explanation}; choose a block length from ${minLength} to ${bits}`;
 }
 
 /** A `bad-pool` refusal whose message names the pool. */

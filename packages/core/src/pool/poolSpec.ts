@@ -11,11 +11,11 @@ import {
 import { parseSpan, prefixesOf } from '../address/spans.ts';
 import { wrongTypeMessage } from '../options.ts';
 import { ok, type Result, refuse } from '../result.ts';
-import { fittedBlockLength, largeBlockLength } from './blockSize.ts';
+import { autoBlockLength, largeBlockLength } from './blockSize.ts';
 import { badPool, checkPool, type PoolRefusal } from './pool.ts';
 import {
   conflictProblem,
-  onlyForContainers,
+  containersOnlyMessage,
   propertyProblem,
   withProperties,
 } from './properties.ts';
@@ -31,10 +31,10 @@ import type { Pool, Properties } from './types.ts';
  * large pool.
  */
 export function parsePoolSpec(text: string): Result<Pool, PoolRefusal> {
-  const written = readSpec(text);
-  if (!written.ok) return written;
-  const { name, prefix, subnet, blockLength, ...properties } = written.value;
-  const sized = (length: number): Pool => ({
+  const parsed = readSpec(text);
+  if (!parsed.ok) return parsed;
+  const { name, prefix, subnet, blockLength, ...properties } = parsed.value;
+  const withBlockLength = (length: number): Pool => ({
     name,
     prefix,
     blockLength: length,
@@ -42,15 +42,15 @@ export function parsePoolSpec(text: string): Result<Pool, PoolRefusal> {
     ...properties,
   });
   if (blockLength !== undefined && properties.durable)
-    return badPool(name, onlyForContainers('block'));
-  if (blockLength !== undefined) return checkPool(sized(blockLength));
-  const large = sized(largeBlockLength({ prefix }));
+    return badPool(name, containersOnlyMessage('block'));
+  if (blockLength !== undefined) return checkPool(withBlockLength(blockLength));
+  const withLargeBlocks = withBlockLength(largeBlockLength({ prefix }));
   // Validate without `reserve-blocks` first, because its limit depends on the block size, which is not chosen yet.
-  const { reserveBlocks: _, ...unbounded } = large;
-  const sound = checkPool(unbounded);
-  if (!sound.ok) return sound;
-  const fitted = checkPool(sized(fittedBlockLength(large)));
-  return fitted.ok || !checkPool(large).ok ? fitted : ok(large);
+  const { reserveBlocks: _, ...withoutReserve } = withLargeBlocks;
+  const checked = checkPool(withoutReserve);
+  if (!checked.ok) return checked;
+  const autoSized = checkPool(withBlockLength(autoBlockLength(withLargeBlocks)));
+  return autoSized.ok || !checkPool(withLargeBlocks).ok ? autoSized : ok(withLargeBlocks);
 }
 
 /**
@@ -68,30 +68,30 @@ export function parseNewPools(
     if (!pool.ok) return pool;
     pools.push(pool.value);
   }
-  const isSix = ({ prefix }: Pool): boolean => String(prefix).includes(':');
-  const follows = (pool: Pool): boolean =>
-    !!pool?.stickyMs && pool.blockLength === 32 && !isSix(pool);
-  if (![...existing, ...pools].some(follows)) return ok(pools);
+  const isIpv6 = ({ prefix }: Pool): boolean => String(prefix).includes(':');
+  const isStickySingleIpv4 = (pool: Pool): boolean =>
+    !!pool?.stickyMs && pool.blockLength === 32 && !isIpv6(pool);
+  if (![...existing, ...pools].some(isStickySingleIpv4)) return ok(pools);
   return ok(
     pools.map((pool, at) => {
       const spec = specs[at];
-      if (typeof spec !== 'string' || namesBlock(spec) || !pool.stickyMs || !isSix(pool))
+      if (typeof spec !== 'string' || specifiesBlockLength(spec) || !pool.stickyMs || !isIpv6(pool))
         return pool;
-      const single = checkPool({ ...pool, blockLength: 128 });
-      return single.ok && pool.subnet === 'pool' ? single.value : pool;
+      const singleAddressCheck = checkPool({ ...pool, blockLength: 128 });
+      return singleAddressCheck.ok && pool.subnet === 'pool' ? singleAddressCheck.value : pool;
     }),
   );
 }
 
 /** True if a pool's definition has `block=LEN`. A definition without it matches an existing pool of any block size. */
-export function namesBlock(text: string): boolean {
-  const written = readSpec(text);
-  return written.ok && written.value.blockLength !== undefined;
+export function specifiesBlockLength(text: string): boolean {
+  const parsed = readSpec(text);
+  return parsed.ok && parsed.value.blockLength !== undefined;
 }
 
-type Written = Omit<Pool, 'blockLength'> & Partial<Pick<Pool, 'blockLength'>>;
+type ParsedSpec = Omit<Pool, 'blockLength'> & Partial<Pick<Pool, 'blockLength'>>;
 
-function readSpec(text: string): Result<Written, PoolRefusal> {
+function readSpec(text: string): Result<ParsedSpec, PoolRefusal> {
   if (typeof text !== 'string') return refuse('bad-pool', wrongTypeMessage('pool', 'a text', text));
   const [head = '', ...tail] = text.split(',');
   const [name = '', cidr] = head.split(/=(.*)/s, 2).map((part) => part.trim());
@@ -139,19 +139,19 @@ export function parseProperties(
   pool: Pool,
   texts: readonly string[],
 ): Result<Properties, PoolRefusal> {
-  const typed = splitSettings(texts);
-  const fixed = typed.find(({ key }) => fixedKeys.includes(key.toLowerCase()));
-  if (fixed !== undefined) {
-    const instead =
-      fixed.key.toLowerCase() === 'prefix'
+  const rawSettings = splitSettings(texts);
+  const fixedSetting = rawSettings.find(({ key }) => fixedKeys.includes(key.toLowerCase()));
+  if (fixedSetting !== undefined) {
+    const advice =
+      fixedSetting.key.toLowerCase() === 'prefix'
         ? `to widen it, run "hedgerow pool grow ${pool.name} CIDR"`
         : 'add another pool instead';
     return badPool(
       pool.name,
-      `${fixed.key} cannot change, because allocated blocks and running containers depend on it; ${instead}`,
+      `${fixedSetting.key} cannot change, because allocated blocks and running containers depend on it; ${advice}`,
     );
   }
-  const parsed = parseSettings(typed, poolProperties, pool);
+  const parsed = parseSettings(rawSettings, poolProperties, pool);
   if (!parsed.ok) return badPool(pool.name, parsed.error.message);
   const properties = parsed.value as Properties;
   const next = withProperties(pool, properties);

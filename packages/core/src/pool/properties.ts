@@ -1,12 +1,12 @@
 /** Applies and checks the properties of a pool. `table.ts` defines them. */
 import { formatPrefix, type Prefix, prefixOf, subtract } from '../address/index.ts';
-import { fittedBlockLength, largeBlockLength } from './blockSize.ts';
+import { autoBlockLength, largeBlockLength } from './blockSize.ts';
 import { poolProperties } from './table.ts';
 import type { Pool, Properties, PropertyName } from './types.ts';
 import { watermarksProblem } from './watermarks.ts';
 
 /** Maximum prefixes into which exclusions may split a new pool. Each becomes a holding in a register. */
-const maxPieces = 256;
+const maxFragments = 256;
 
 /** The pool with these properties instead of its own. */
 export function withProperties(pool: Pool, properties: Properties): Pool {
@@ -27,7 +27,7 @@ const containerProperties: ReadonlySet<PropertyName> = new Set([
 ]);
 
 /** Explains why a `durable=only` pool cannot have this setting. */
-export function onlyForContainers(setting: string): string {
+export function containersOnlyMessage(setting: string): string {
   return `${setting} does not apply with durable=only, because such a pool has no blocks and no containers, and reuses a released address last; omit it`;
 }
 
@@ -37,7 +37,7 @@ export function propertyProblem(pool: Pool, prefix: Prefix): string | undefined 
     const value = pool[property.field];
     if (value === undefined) continue;
     if (pool.durable && containerProperties.has(property.field))
-      return onlyForContainers(property.alias ?? property.key);
+      return containersOnlyMessage(property.alias ?? property.key);
     const problem = property.problem(value, prefix, pool);
     if (problem !== undefined) return problem;
   }
@@ -52,10 +52,10 @@ export function conflictProblem(pool: Pool): string | undefined {
 }
 
 /** Reports exclusions that split a new pool into too many prefixes. Exclusions added later do not split ownership. */
-export function piecesProblem(pool: Pool): string | undefined {
+export function fragmentationProblem(pool: Pool): string | undefined {
   const pieces = ownable(pool).length;
-  if (pieces <= maxPieces) return undefined;
-  return `exclude splits the pool into ${pieces} fragments, and the limit is ${maxPieces}; exclude adjacent prefixes`;
+  if (pieces <= maxFragments) return undefined;
+  return `exclude splits the pool into ${pieces} fragments, and the limit is ${maxFragments}; exclude adjacent prefixes`;
 }
 
 /**
@@ -65,8 +65,10 @@ export function piecesProblem(pool: Pool): string | undefined {
  */
 export function ownable(pool: Pool): readonly Prefix[] {
   const { prefix, blockLength, exclude = [] } = pool;
-  const ownsSmall = pool.ownsExcluded === true || pool.range !== undefined;
-  const maxLength = ownsSmall ? Math.min(blockLength, largeBlockLength(pool)) : blockLength;
+  const ownsSmallExclusions = pool.ownsExcluded === true || pool.range !== undefined;
+  const maxLength = ownsSmallExclusions
+    ? Math.min(blockLength, largeBlockLength(pool))
+    : blockLength;
   return subtract(
     prefixOf(prefix),
     exclude.map(prefixOf).filter(({ length }) => length <= maxLength),
@@ -78,8 +80,8 @@ export function ownable(pool: Pool): readonly Prefix[] {
  * an owner, no node could use those blocks after their exclusion is lifted.
  */
 export function withLiftableExclusions(pool: Pool): Pool {
-  if (pool.exclude === undefined || pool.blockLength !== fittedBlockLength(pool)) return pool;
+  if (pool.exclude === undefined || pool.blockLength !== autoBlockLength(pool)) return pool;
   const withFlag: Pool = { ...pool, ownsExcluded: true };
-  const textOf = (each: Pool): string => ownable(each).map(formatPrefix).join();
-  return textOf(withFlag) === textOf(pool) ? pool : withFlag;
+  const ownableText = (each: Pool): string => ownable(each).map(formatPrefix).join();
+  return ownableText(withFlag) === ownableText(pool) ? pool : withFlag;
 }

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { formatPrefix } from '../address/index.ts';
 import { must } from '../result.ts';
 import { checkPool } from './pool.ts';
-import { namesBlock, parsePoolSpec, parseProperties } from './poolSpec.ts';
+import { parsePoolSpec, parseProperties, specifiesBlockLength } from './poolSpec.ts';
 import { ownable, withLiftableExclusions } from './properties.ts';
 import type { Pool } from './types.ts';
 
@@ -78,7 +78,7 @@ test.each([
   ['fd00::/64,range=fd00::100-fd00::1ff', 128],
 ])('%s has blocks of /%i', (text, length) => {
   expect(poolOf(text).blockLength).toBe(length);
-  expect(namesBlock(`lan=${text}`)).toBe(text.includes(',block='));
+  expect(specifiesBlockLength(`lan=${text}`)).toBe(text.includes(',block='));
 });
 
 test.each([

@@ -21,15 +21,15 @@ export const maxRanges = 32;
 /** Parses a list of ranges, prefixes and addresses from the command line. Merges items that overlap. */
 export function parseRanges(text: string): Result<readonly string[]> {
   let items: readonly string[] = [];
-  for (const typed of splitList(text)) {
-    const item = canonical(typed);
+  for (const rawItem of splitList(text)) {
+    const item = canonicalRange(rawItem);
     if (!item.ok) return item;
     items = withItem(items, item.value);
   }
   return ok(items);
 }
 
-function canonical(text: string): Result<string> {
+function canonicalRange(text: string): Result<string> {
   const span = parseSpan(text);
   if (!span.ok) return span;
   return ok(text.includes('/') ? formatPrefix(must(parsePrefix(text))) : formatSpan(span.value));
@@ -37,23 +37,27 @@ function canonical(text: string): Result<string> {
 
 /** True for a range, prefix or address in canonical form. */
 export function isCanonicalRange(text: unknown): boolean {
-  const item = typeof text === 'string' && text.length <= 79 ? canonical(text) : undefined;
+  const item = typeof text === 'string' && text.length <= 79 ? canonicalRange(text) : undefined;
   return item?.ok === true && item.value === text;
 }
 
-const spanIn = (item: string): Span => must(parseSpan(item));
+const toSpan = (item: string): Span => must(parseSpan(item));
 
 function withItem(items: readonly string[], item: string): readonly string[] {
-  const added = spanIn(item);
-  const touches = (each: string): boolean => spansOverlap(spanIn(each), added);
-  const at = items.findIndex(touches);
+  const added = toSpan(item);
+  const overlapsAdded = (each: string): boolean => spansOverlap(toSpan(each), added);
+  const at = items.findIndex(overlapsAdded);
   if (at < 0) return [...items, item];
-  const parts = [...items.filter(touches), item];
-  const ends = parts.map(spanIn).flatMap(({ first, last }) => [first, last]);
+  const parts = [...items.filter(overlapsAdded), item];
+  const ends = parts.map(toSpan).flatMap(({ first, last }) => [first, last]);
   const [first = 0n, ...later] = ends.sort((a, b) => Number(a - b));
   const joined = formatSpan({ family: added.family, first, last: later.at(-1) ?? first });
-  const written = parts.find((each) => formatSpan(spanIn(each)) === joined) ?? joined;
-  return [...items.slice(0, at), written, ...items.slice(at).filter((each) => !touches(each))];
+  const canonicalItem = parts.find((each) => formatSpan(toSpan(each)) === joined) ?? joined;
+  return [
+    ...items.slice(0, at),
+    canonicalItem,
+    ...items.slice(at).filter((each) => !overlapsAdded(each)),
+  ];
 }
 
 /** Applies `+=` or `-=` to a list of ranges. Returns null if no range is left. */
@@ -63,16 +67,17 @@ export function editRanges(
   operand: readonly string[],
 ): Result<readonly string[] | null> {
   if (sign === '+') return ok(operand.reduce(withItem, current));
-  const removed = operand.map(spanIn);
-  const isCut = (item: string): boolean => removed.some((cut) => spansOverlap(spanIn(item), cut));
-  if (!current.some(isCut)) {
-    const listed = current.join(' ') || 'empty';
-    return refuse('bad-pool', `${operand.join(' ')} is not in the list, which is ${listed}`);
+  const removed = operand.map(toSpan);
+  const overlapsRemoved = (item: string): boolean =>
+    removed.some((cut) => spansOverlap(toSpan(item), cut));
+  if (!current.some(overlapsRemoved)) {
+    const listText = current.join(' ') || 'empty';
+    return refuse('bad-pool', `${operand.join(' ')} is not in the list, which is ${listText}`);
   }
-  const left = current.flatMap((item) =>
-    isCut(item) ? withoutSpans([spanIn(item)], removed).map(formatSpan) : [item],
+  const remaining = current.flatMap((item) =>
+    overlapsRemoved(item) ? withoutSpans([toSpan(item)], removed).map(formatSpan) : [item],
   );
-  return ok(left.length === 0 ? null : left);
+  return ok(remaining.length === 0 ? null : remaining);
 }
 
 /**
@@ -88,12 +93,13 @@ export function rangesProblem(
   if (items.length === 0 || items.length > maxRanges)
     return `${key} has ${items.length} items and must have 1 to ${maxRanges}; use fewer, larger ranges`;
   for (const [at, item] of items.entries()) {
-    const written = canonical(item);
-    if (!written.ok) return `${key}: ${written.error.message}`;
-    if (written.value !== item) return `${key} must be in canonical form: ${written.value}`;
-    if (withoutSpans([spanIn(item)], [spanOf(prefix)]).length > 0)
+    const canonicalItem = canonicalRange(item);
+    if (!canonicalItem.ok) return `${key}: ${canonicalItem.error.message}`;
+    if (canonicalItem.value !== item)
+      return `${key} must be in canonical form: ${canonicalItem.value}`;
+    if (withoutSpans([toSpan(item)], [spanOf(prefix)]).length > 0)
       return `${key}: ${item} is not inside the pool ${formatPrefix(prefix)}; correct it, or use a wider prefix`;
-    const other = items.slice(0, at).find((each) => spansOverlap(spanIn(each), spanIn(item)));
+    const other = items.slice(0, at).find((each) => spansOverlap(toSpan(each), toSpan(item)));
     if (other !== undefined) return `${key}: ${other} and ${item} overlap; join them`;
   }
   return undefined;

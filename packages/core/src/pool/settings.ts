@@ -4,7 +4,7 @@ import { splitList } from '../address/spans.ts';
 import { ok, type Result, refuse } from '../result.ts';
 import { maxExcluded } from './exclusions.ts';
 import { maxRanges } from './ranges.ts';
-import { invalid, poolProperties, type Syntax } from './table.ts';
+import { poolProperties, refuseInvalid, type Syntax } from './table.ts';
 import type { Pool } from './types.ts';
 import { maxZones } from './zones.ts';
 
@@ -14,47 +14,47 @@ export interface Setting extends Syntax<unknown> {
 }
 
 /** Settings that are fixed once the pool exists. */
-const layout: readonly Setting[] = [
+const fixedSettings: readonly Setting[] = [
   {
     key: 'block',
     field: 'blockLength',
-    form: 'LEN',
+    placeholder: 'LEN',
     help: 'prefix length of one block; by default it fits the size of the pool',
     parse: (text) =>
       /^\/?[1-9]\d{0,2}$/.test(text)
         ? ok(Number(text.replace('/', '')))
-        : invalid(text, 'block=26'),
+        : refuseInvalid(text, 'block=26'),
   },
   {
     key: 'subnet',
     field: 'subnet',
-    form: 'pool|block',
+    placeholder: 'pool|block',
     help: 'which prefix containers see as their network',
     parse: (text) =>
-      /^(pool|block)$/i.test(text) ? ok(text.toLowerCase()) : invalid(text, 'subnet=pool'),
+      /^(pool|block)$/i.test(text) ? ok(text.toLowerCase()) : refuseInvalid(text, 'subnet=pool'),
   },
   {
     key: 'durable',
     field: 'durable',
-    form: 'only',
+    placeholder: 'only',
     help: 'serve no containers, only durable names that all hosts share',
-    parse: (text) => (/^only$/i.test(text) ? ok('only') : invalid(text, 'durable=only')),
+    parse: (text) => (/^only$/i.test(text) ? ok('only') : refuseInvalid(text, 'durable=only')),
   },
 ];
 
 /** All settings that may follow the prefix in the definition of a new pool. */
-export const poolSettings: readonly Setting[] = [...layout, ...poolProperties];
+export const poolSettings: readonly Setting[] = [...fixedSettings, ...poolProperties];
 
 /** One setting as typed. `sign` is that of `+=` or `-=`; `value` is absent without `=`. */
-export interface Typed {
+export interface RawSetting {
   readonly key: string;
   readonly sign?: '+' | '-';
   readonly value?: string;
 }
 
 /** Splits at commas and ignores spaces around keys and values. The items of a list may be separated by commas too. */
-export function splitSettings(texts: readonly string[]): readonly Typed[] {
-  const all: Typed[] = [];
+export function splitSettings(texts: readonly string[]): readonly RawSetting[] {
+  const all: RawSetting[] = [];
   for (const text of texts.flatMap((each) => each.split(',')).map((each) => each.trim())) {
     const [, key, sign, value = ''] = /^([^=]*?)([+-])?=(.*)$/s.exec(text) ?? [];
     const last = all.at(-1);
@@ -72,25 +72,25 @@ export function splitSettings(texts: readonly string[]): readonly Typed[] {
  * The setting with this key or alias. `low-free`, `low_free` and `lowFree` are the same key, and a list may be named in
  * the plural.
  */
-export function findSetting(typed: string): Setting | undefined {
-  const plain = (key: string): string => key.toLowerCase().replace(/[-_]/g, '');
+export function findSetting(rawKey: string): Setting | undefined {
+  const normalizeKey = (key: string): string => key.toLowerCase().replace(/[-_]/g, '');
   return poolSettings.find(({ key, alias = key, edit }) =>
-    [key, alias, ...(edit ? [`${key}s`] : [])].map(plain).includes(plain(typed)),
+    [key, alias, ...(edit ? [`${key}s`] : [])].map(normalizeKey).includes(normalizeKey(rawKey)),
   );
 }
 
 /** Each setting as `KEY=FORM`, for messages. */
-function formsText(settings: readonly Setting[]): string {
-  return settings.map(({ key, alias = key, form }) => `${alias}=${form}`).join(', ');
+function usageText(settings: readonly Setting[]): string {
+  return settings.map(({ key, alias = key, placeholder }) => `${alias}=${placeholder}`).join(', ');
 }
 
 /** Each setting with its meaning, for help texts. */
 export function settingsHelp(settings: readonly Setting[]): string {
   return settings
-    .map(({ key, alias, form, help }) =>
+    .map(({ key, alias, placeholder, help }) =>
       alias === undefined
-        ? `${key}=${form} (${help})`
-        : `${alias}=${form} or ${key}=${form} (${help})`,
+        ? `${key}=${placeholder} (${help})`
+        : `${alias}=${placeholder} or ${key}=${placeholder} (${help})`,
     )
     .join('; ');
 }
@@ -101,9 +101,9 @@ type Values = Partial<Record<keyof Pool, unknown>>;
 /**
  * The most items of one list before they are merged. Merging takes quadratic time, and no list may keep nearly as many.
  */
-const maxUnmerged = 512;
+const maxUnmergedItems = 512;
 
-function tooMany(key: string, count: number): Result<never> {
+function refuseTooMany(key: string, count: number): Result<never> {
   if (key === 'zone') return refuse('bad-pool', `a pool can have at most ${maxZones} zones`);
   const limitText = key === 'exclude' ? `${maxExcluded} prefixes` : `${maxRanges} items`;
   return refuse(
@@ -112,44 +112,47 @@ function tooMany(key: string, count: number): Result<never> {
   );
 }
 
-/** Refuses the settings if a list has more than `maxUnmerged` items. It counts the items without parsing them. */
-export function checkLengths(typed: readonly Typed[]): Result<void> {
+/** Refuses the settings if a list has more than `maxUnmergedItems` items. It counts the items without parsing them. */
+export function checkLengths(rawSettings: readonly RawSetting[]): Result<void> {
   const lists = new Map<string, number>();
-  for (const { key, value = '' } of typed)
+  for (const { key, value = '' } of rawSettings)
     lists.set(key, (lists.get(key) ?? 0) + Math.max(1, splitList(value).length));
   const counts = new Map<string, number>();
-  for (const [written, count] of lists) {
-    const { key, edit } = findSetting(written) ?? {};
+  for (const [rawKey, count] of lists) {
+    const { key, edit } = findSetting(rawKey) ?? {};
     if (key !== undefined && edit !== undefined) counts.set(key, (counts.get(key) ?? 0) + count);
   }
-  const long = [...counts].find(([, count]) => count > maxUnmerged);
-  return long === undefined ? ok(undefined) : tooMany(...long);
+  const tooLong = [...counts].find(([, count]) => count > maxUnmergedItems);
+  return tooLong === undefined ? ok(undefined) : refuseTooMany(...tooLong);
 }
 
-/** Parses settings, which must be among `known`. `+=` and `-=` apply last, in their order, starting from `current`. */
+/** Parses settings, which must be among `allowed`. `+=` and `-=` apply last, in their order, starting from `current`. */
 export function parseSettings(
-  typed: readonly Typed[],
-  known: readonly Setting[],
+  rawSettings: readonly RawSetting[],
+  allowed: readonly Setting[],
   current: Values = {},
 ): Result<Values> {
-  const short = checkLengths(typed);
-  if (!short.ok) return short;
+  const lengthCheck = checkLengths(rawSettings);
+  if (!lengthCheck.ok) return lengthCheck;
   const values: Values = {};
-  const first = new Map<Setting, Typed>();
-  for (const each of [...typed.filter(({ sign }) => !sign), ...typed.filter(({ sign }) => sign)]) {
+  const firstSeen = new Map<Setting, RawSetting>();
+  for (const each of [
+    ...rawSettings.filter(({ sign }) => !sign),
+    ...rawSettings.filter(({ sign }) => sign),
+  ]) {
     const setting = findSetting(each.key);
-    if (setting === undefined || !known.includes(setting)) {
-      return refuse('bad-pool', `unknown setting ${quote(each.key)}; use ${formsText(known)}`);
+    if (setting === undefined || !allowed.includes(setting)) {
+      return refuse('bad-pool', `unknown setting ${quote(each.key)}; use ${usageText(allowed)}`);
     }
     const { field } = setting;
     const before = field in values ? values[field] : current[field];
-    const value = nextValue(setting, each, first.get(setting), before);
+    const value = nextValue(setting, each, firstSeen.get(setting), before);
     if (!value.ok) return value;
     // Check the list's length again after parsing, because one IPv6 range can expand to over 200 prefixes.
-    if (Array.isArray(value.value) && value.value.length > maxUnmerged)
-      return tooMany(setting.key, value.value.length);
+    if (Array.isArray(value.value) && value.value.length > maxUnmergedItems)
+      return refuseTooMany(setting.key, value.value.length);
     values[field] = value.value;
-    if (!first.has(setting)) first.set(setting, each);
+    if (!firstSeen.has(setting)) firstSeen.set(setting, each);
   }
   return ok(values);
 }
@@ -160,24 +163,24 @@ export function parseSettings(
  */
 function nextValue(
   setting: Setting,
-  typed: Typed,
-  earlier: Typed | undefined,
+  raw: RawSetting,
+  earlier: RawSetting | undefined,
   before: unknown,
 ): Result<unknown> {
-  const { key, sign, value: text = '' } = typed;
-  const named = (result: Result<unknown>): Result<unknown> =>
+  const { key, sign, value: text = '' } = raw;
+  const prefixError = (result: Result<unknown>): Result<unknown> =>
     result.ok ? result : refuse('bad-pool', `${key}: ${result.error.message}`);
-  const parsed = !sign && /^default$/i.test(text) ? ok(null) : named(setting.parse(text));
+  const parsed = !sign && /^default$/i.test(text) ? ok(null) : prefixError(setting.parse(text));
   if (!parsed.ok || (sign === undefined && earlier === undefined)) return parsed;
   const isAdded = sign !== undefined || (before !== null && parsed.value !== null);
   if (setting.edit !== undefined && isAdded) {
-    return named(setting.edit(before ?? undefined, sign ?? '+', parsed.value));
+    return prefixError(setting.edit(before ?? undefined, sign ?? '+', parsed.value));
   }
   if (sign !== undefined) return refuse('bad-pool', `${key} is not a list; write ${key}=${text}`);
   if (earlier === undefined || earlier.key === key) {
     return refuse('bad-pool', `${key} is given twice; keep one`);
   }
   if (before === parsed.value) return parsed;
-  const both = `${earlier.key}=${earlier.value} and ${key}=${text}`;
-  return refuse('bad-pool', `${both} conflict: they are two names of one setting; keep one`);
+  const pairText = `${earlier.key}=${earlier.value} and ${key}=${text}`;
+  return refuse('bad-pool', `${pairText} conflict: they are two names of one setting; keep one`);
 }

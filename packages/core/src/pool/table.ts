@@ -20,7 +20,7 @@ import {
   specialRange,
 } from '../address/index.ts';
 import { ok, type Result, refuse } from '../result.ts';
-import { isWhole, maxCooldownMs, maxStickyMs } from './bounds.ts';
+import { isIntegerBetween, maxCooldownMs, maxStickyMs } from './bounds.ts';
 import { durationText, parseDuration } from './duration.ts';
 import { editExclusions, exclusionsProblem, maxExcluded, parseExclusions } from './exclusions.ts';
 import { editRanges, isCanonicalRange, maxRanges, parseRanges, rangesProblem } from './ranges.ts';
@@ -34,7 +34,7 @@ export interface Syntax<Value> {
   /** A second key with the same meaning. */
   readonly alias?: string;
   /** Placeholder of the value in help texts: `TIME`. */
-  readonly form: string;
+  readonly placeholder: string;
   readonly help: string;
   /** Reads the text after `=`. Bounds are checked later. Null unsets the property. */
   parse(text: string): Result<Value | null>;
@@ -51,15 +51,15 @@ interface Property<Value> extends Syntax<Value> {
   /** The type of the field in the genesis and in JSON. */
   readonly schema: z.ZodType<Value>;
   /**
-   * The value that reports show if neither the pool nor the node sets the property. Without `unset`, reports omit such
+   * The value that reports show if neither the pool nor the node sets the property. Without `defaultValue`, reports omit such
    * a property.
    */
-  readonly unset?: Value | 'default';
+  readonly defaultValue?: Value | 'default';
   /**
    * Where `pool ls` prints the property: in a column, one line per item, or below the pool if a property of this group
    * is set.
    */
-  readonly listed: 'column' | 'lines' | { readonly group: string };
+  readonly listLayout: 'column' | 'lines' | { readonly group: string };
   /** Formats the value in command-line syntax. A list yields one string per item. */
   format(value: Value): readonly string[];
   /**
@@ -81,10 +81,10 @@ const table: Table = {
   gateway: {
     level: 0,
     key: 'gateway',
-    form: 'ADDRESS|none',
+    placeholder: 'ADDRESS|none',
     help: 'the router of containers',
     schema: z.string().max(39),
-    listed: 'column',
+    listLayout: 'column',
     parse(text) {
       if (isOff(text)) return ok('none');
       const address = parseAddress(text);
@@ -96,7 +96,7 @@ const table: Table = {
   },
   range: {
     level: 1,
-    ...ranges('range'),
+    ...rangesProperty('range'),
     help: 'the only addresses that are allocated automatically, repeatable',
     edit(current, sign, operand) {
       const edited = editRanges(current, sign, operand);
@@ -109,17 +109,17 @@ const table: Table = {
   },
   static: {
     level: 1,
-    ...ranges('static'),
+    ...rangesProperty('static'),
     help: 'addresses that are allocated only on request, repeatable',
   },
   exclude: {
     level: 0,
     key: 'exclude',
-    form: 'CIDR|FIRST-LAST',
+    placeholder: 'CIDR|FIRST-LAST',
     help: 'addresses that are never allocated, repeatable',
     schema: z.array(z.string().max(49)).max(maxExcluded),
-    unset: [],
-    listed: 'lines',
+    defaultValue: [],
+    listLayout: 'lines',
     parse: parseExclusions,
     edit: editExclusions,
     format: (prefixes) => prefixes,
@@ -129,16 +129,16 @@ const table: Table = {
   },
   disabled: {
     level: 1,
-    ...flag('disabled'),
+    ...flagProperty('disabled'),
     help: 'no new addresses are allocated, and running containers keep theirs',
   },
   zone: {
     level: 3,
     key: 'zone',
-    form: 'NAME',
+    placeholder: 'NAME',
     help: 'only hosts in this zone use the pool, repeatable',
     schema: z.array(z.string().max(63)).max(maxZones),
-    listed: 'lines',
+    listLayout: 'lines',
     parse: parseZones,
     edit: editZones,
     format: (zones) => zones,
@@ -148,67 +148,72 @@ const table: Table = {
   routes: {
     level: 0,
     key: 'routes',
-    form: 'none',
+    placeholder: 'none',
     help: 'agents install no routes for this pool',
     schema: z.literal('none'),
-    unset: 'default',
-    listed: 'column',
-    parse: (text) => (isOff(text) ? ok('none') : invalid(text, 'routes=none')),
+    defaultValue: 'default',
+    listLayout: 'column',
+    parse: (text) => (isOff(text) ? ok('none') : refuseInvalid(text, 'routes=none')),
     format: (routes) => [routes],
     isInBounds: (value) => value === 'none',
     problem: (value) => (value === 'none' ? undefined : 'routes must be "none" or absent'),
   },
   isolated: {
     level: 5,
-    ...flag('isolated'),
+    ...flagProperty('isolated'),
     help: 'hosts drop the traffic between this pool and the other pools',
   },
   restMs: {
     level: 0,
-    ...duration('rest', 'the address cooldown', maxCooldownMs),
+    ...durationProperty('rest', 'the address cooldown', maxCooldownMs),
     alias: 'cooldown',
     help: 'how long a host avoids a released address while it has other free ones',
-    listed: 'column',
+    listLayout: 'column',
   },
   stickyMs: {
     level: 0,
-    ...duration('sticky', 'the time for which a name keeps its address', maxStickyMs),
+    ...durationProperty('sticky', 'the time for which a name keeps its address', maxStickyMs),
     help: 'how long a released address is kept for the same container name',
-    unset: 0,
-    listed: { group: 'sticky' },
+    defaultValue: 0,
+    listLayout: { group: 'sticky' },
   },
   quota: {
     level: 0,
-    ...whole('quota', 'the share of one host', [1, 100], (percent) => `${percent}%`),
-    form: 'PERCENT',
+    ...integerProperty('quota', 'the share of one host', [1, 100], (percent) => `${percent}%`),
+    placeholder: 'PERCENT',
     help: 'the largest share of the pool that one host may own',
-    listed: 'column',
+    listLayout: 'column',
     parse: (text) =>
-      /^\d{1,9}\s*%?$/.test(text) ? ok(Number.parseInt(text, 10)) : invalid(text, 'quota=50%'),
+      /^\d{1,9}\s*%?$/.test(text)
+        ? ok(Number.parseInt(text, 10))
+        : refuseInvalid(text, 'quota=50%'),
   },
   lowFree: {
     level: 0,
-    ...whole('low-free', 'the low watermark', [1, highestWatermarks.lowFree]),
+    ...integerProperty('low-free', 'the low watermark', [1, highestWatermarks.lowFree]),
     help: 'a host opens another block below this many free addresses',
-    unset: defaultWatermarks.lowFree,
-    listed: { group: 'watermarks' },
+    defaultValue: defaultWatermarks.lowFree,
+    listLayout: { group: 'watermarks' },
   },
   highFree: {
     level: 0,
-    ...whole('high-free', 'the high watermark', [0, highestWatermarks.highFree]),
+    ...integerProperty('high-free', 'the high watermark', [0, highestWatermarks.highFree]),
     help: 'a host closes empty blocks above this many free addresses',
-    unset: defaultWatermarks.highFree,
-    listed: { group: 'watermarks' },
+    defaultValue: defaultWatermarks.highFree,
+    listLayout: { group: 'watermarks' },
   },
   reserveBlocks: {
     level: 0,
-    ...also(
-      whole('reserve-blocks', 'the number of spare blocks', [0, highestWatermarks.reserveBlocks]),
+    ...withExtraCheck(
+      integerProperty('reserve-blocks', 'the number of spare blocks', [
+        0,
+        highestWatermarks.reserveBlocks,
+      ]),
       reserveProblem,
     ),
     help: 'spare blocks that each host keeps in reserve',
-    unset: defaultWatermarks.reserveBlocks,
-    listed: { group: 'watermarks' },
+    defaultValue: defaultWatermarks.reserveBlocks,
+    listLayout: { group: 'watermarks' },
   },
 };
 
@@ -239,7 +244,7 @@ export function propertySchemas<Fields>(wrap: (property: PoolProperty) => z.ZodT
 }
 
 /** The refusal of a value that cannot be parsed. */
-export function invalid(text: string, example: string): Result<never> {
+export function refuseInvalid(text: string, example: string): Result<never> {
   return refuse('bad-pool', `${quote(text)} is not valid; write it as in ${example}`);
 }
 
@@ -260,15 +265,15 @@ function isOff(text: string): boolean {
 }
 
 /** Defines a property that is either true or unset. */
-function flag(key: string): Omit<Property<true>, 'help' | 'level'> {
+function flagProperty(key: string): Omit<Property<true>, 'help' | 'level'> {
   return {
     key,
-    form: 'true|false',
+    placeholder: 'true|false',
     schema: z.literal(true),
-    listed: { group: key },
+    listLayout: { group: key },
     parse(text) {
       if (isOff(text)) return ok(null);
-      return /^(true|yes|on)$/i.test(text) ? ok(true) : invalid(text, `${key}=true`);
+      return /^(true|yes|on)$/i.test(text) ? ok(true) : refuseInvalid(text, `${key}=true`);
     },
     format: () => ['true'],
     isInBounds: (value) => value === true,
@@ -277,12 +282,12 @@ function flag(key: string): Omit<Property<true>, 'help' | 'level'> {
 }
 
 /** Defines a property whose value is a list of address ranges. */
-function ranges(key: string): Omit<Property<readonly string[]>, 'help' | 'level'> {
+function rangesProperty(key: string): Omit<Property<readonly string[]>, 'help' | 'level'> {
   return {
     key,
-    form: 'FIRST-LAST|CIDR',
+    placeholder: 'FIRST-LAST|CIDR',
     schema: z.array(z.string().max(79)).max(maxRanges),
-    listed: 'lines',
+    listLayout: 'lines',
     parse: parseRanges,
     edit: editRanges,
     format: (items) => items,
@@ -292,49 +297,54 @@ function ranges(key: string): Omit<Property<readonly string[]>, 'help' | 'level'
   };
 }
 
-type Numeric = Omit<Property<number>, 'help' | 'level' | 'listed'>;
+type NumericProperty = Omit<Property<number>, 'help' | 'level' | 'listLayout'>;
 
 /** Defines a property whose value is an integer between two inclusive bounds. `noun` names it in messages. */
-function whole(
+function integerProperty(
   key: string,
   noun: string,
   [min, max]: readonly [number, number],
   show: (value: number) => string = String,
-): Numeric {
-  const isInBounds = (value: unknown): boolean => isWhole(value, min, max);
+): NumericProperty {
+  const isInBounds = (value: unknown): boolean => isIntegerBetween(value, min, max);
   return {
     key,
-    form: 'N',
+    placeholder: 'N',
     schema: z.int(),
-    parse: (text) => (/^\d{1,9}$/.test(text) ? ok(Number(text)) : invalid(text, `${key}=16`)),
+    parse: (text) => (/^\d{1,9}$/.test(text) ? ok(Number(text)) : refuseInvalid(text, `${key}=16`)),
     format: (value) => [show(value)],
     isInBounds,
     problem(value) {
       if (isInBounds(value)) return undefined;
-      const shown = Number.isInteger(value) ? show(value) : quote(value);
-      return `${key}=${shown} is out of range: ${noun} must be between ${show(min)} and ${show(max)}`;
+      const valueText = Number.isInteger(value) ? show(value) : quote(value);
+      return `${key}=${valueText} is out of range: ${noun} must be between ${show(min)} and ${show(max)}`;
     },
   };
 }
 
 /** Defines a property whose value is a duration from 0 to `maxMs` milliseconds. */
-function duration(key: string, noun: string, maxMs: number): Numeric {
+function durationProperty(key: string, noun: string, maxMs: number): NumericProperty {
   const show = (ms: number): string => {
     if (ms % 1000 !== 0) return `${ms}ms`;
     return ms === maxCooldownMs ? '24h' : durationText(ms);
   };
   return {
-    ...whole(key, noun, [0, maxMs], show),
-    form: 'TIME',
+    ...integerProperty(key, noun, [0, maxMs], show),
+    placeholder: 'TIME',
     parse(text) {
       const ms = isOff(text) ? 0 : parseDuration(text);
-      return ms === undefined ? invalid(text, `${key}=90s, ${key}=30m or ${key}=1h30m`) : ok(ms);
+      return ms === undefined
+        ? refuseInvalid(text, `${key}=90s, ${key}=30m or ${key}=1h30m`)
+        : ok(ms);
     },
   };
 }
 
 /** Adds a check that runs once the value is within its bounds. */
-function also(row: Numeric, problem: Numeric['problem']): Numeric {
+function withExtraCheck(
+  row: NumericProperty,
+  problem: NumericProperty['problem'],
+): NumericProperty {
   return { ...row, problem: (...args) => row.problem(...args) ?? problem(...args) };
 }
 
@@ -350,14 +360,15 @@ function gatewayProblem(gateway: string, prefix: Prefix, { subnet }: Pool): stri
     return 'with subnet=block each block has a gateway of its own; remove gateway, or use subnet=pool';
   }
   const { family, length } = prefix;
-  const alone = { ...address, length: bitsOf(address.family) };
-  if (family === 6 && specialRange(alone)?.meaning === 'link-local') return undefined;
+  const hostPrefix = { ...address, length: bitsOf(address.family) };
+  if (family === 6 && specialRange(hostPrefix)?.meaning === 'link-local') return undefined;
   if (address.family !== family || !contains(prefix, address)) {
-    const meaning = `containers see ${formatPrefix(prefix)} as their network and could not reach it`;
-    return `gateway ${text} is outside the pool: ${meaning}; make the pool cover the whole network, and exclude the addresses of other hosts`;
+    const explanation = `containers see ${formatPrefix(prefix)} as their network and could not reach it`;
+    return `gateway ${text} is outside the pool: ${explanation}; make the pool cover the whole network, and exclude the addresses of other hosts`;
   }
-  const isEnd = address.value === prefix.value || address.value === lastAddress(prefix).value;
-  if (family === 4 && length < 31 && isEnd) {
+  const isFirstOrLast =
+    address.value === prefix.value || address.value === lastAddress(prefix).value;
+  if (family === 4 && length < 31 && isFirstOrLast) {
     return `gateway ${text} is the network or broadcast address; use the address of the router`;
   }
   return undefined;

@@ -22,10 +22,14 @@ export const highestWatermarks: Required<Watermarks> = {
 };
 
 /** Why one node cannot keep this many spare blocks of the pool, or undefined. */
-export function reserveProblem(spare: number, prefix: Prefix, pool: Pool): string | undefined {
+export function reserveProblem(
+  spareBlocks: number,
+  prefix: Prefix,
+  pool: Pool,
+): string | undefined {
   const blocks = 2 ** (pool.blockLength - prefix.length);
-  if (spare < blocks || spare <= defaultWatermarks.reserveBlocks) return undefined;
-  return `reserve-blocks=${spare} is more than one host can have: the pool has ${blocks} blocks; choose fewer`;
+  if (spareBlocks < blocks || spareBlocks <= defaultWatermarks.reserveBlocks) return undefined;
+  return `reserve-blocks=${spareBlocks} is more than one host can have: the pool has ${blocks} blocks; choose fewer`;
 }
 
 /** An error message if `lowFree` exceeds `highFree` after defaults are applied, otherwise undefined. */

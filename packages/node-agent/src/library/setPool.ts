@@ -4,7 +4,7 @@ import { ok, type Result, refuse } from '@hedgerow/core';
 import { covers, prefixOf } from '@hedgerow/core/address';
 import type { Signer } from '@hedgerow/core/crypto';
 import { encodeEntry, signAddition, signProperties } from '@hedgerow/core/entries';
-import { namesBlock } from '@hedgerow/core/internal/pool';
+import { specifiesBlockLength } from '@hedgerow/core/internal/pool';
 import type { Pool } from '@hedgerow/core/pool';
 import type { Agent } from '../contract/agent.ts';
 import type { AdditionPlan, PoolPlan, PoolReport } from '../contract/pools.ts';
@@ -55,7 +55,7 @@ async function changePool(
   spec: string,
 ): Promise<Result<void>> {
   const { agent, signer } = call;
-  const isResized = namesBlock(spec) && pool.blockLength !== current.blockLength;
+  const isResized = specifiesBlockLength(spec) && pool.blockLength !== current.blockLength;
   if (!current.durable || isResized || pool.subnet !== current.subnet)
     return refuse(
       'bad-pool',

@@ -22,7 +22,7 @@ import { isRestricted } from '../../book/candidates.ts';
 import { bookPool } from '../../book/subnet.ts';
 import type { BookPool } from '../../book/types.ts';
 import { memoized } from '../../memoized.ts';
-import { isWhole, maxCooldownMs, maxStickyMs } from '../../pool/bounds.ts';
+import { isIntegerBetween, maxCooldownMs, maxStickyMs } from '../../pool/bounds.ts';
 import type { Pool } from '../../pool/types.ts';
 import { ok, type Refusal, type Result, refuse } from '../../result.ts';
 import type { FileErrorCode, Files } from '../types.ts';
@@ -103,10 +103,11 @@ function readPoolFile(text: string): Result<OpenPool, FileRefusal> {
   if (!parsed.ok) return refuseField('prefix');
   const bits = bitsOf(parsed.value.family);
   const minLength = Math.max(parsed.value.length, bits - 8);
-  if (!isWhole(blockLength, minLength, bits)) return refuseField('blockLength');
+  if (!isIntegerBetween(blockLength, minLength, bits)) return refuseField('blockLength');
   if (subnet !== 'pool' && subnet !== 'block') return refuseField('subnet');
-  if (!isWhole(restMs, 0, maxCooldownMs)) return refuseField('restMs');
-  if (stickyMs !== undefined && !isWhole(stickyMs, 0, maxStickyMs)) return refuseField('stickyMs');
+  if (!isIntegerBetween(restMs, 0, maxCooldownMs)) return refuseField('restMs');
+  if (stickyMs !== undefined && !isIntegerBetween(stickyMs, 0, maxStickyMs))
+    return refuseField('stickyMs');
   const sticky = stickyMs === undefined ? {} : { stickyMs };
   const { grownFrom } = object.value;
   const grownFromField = Array.isArray(grownFrom) ? { grownFrom: grownFrom.map(String) } : {};
@@ -184,14 +185,14 @@ function readExclude(
   { fenced, withheld = 0 }: Readonly<Record<string, unknown>>,
 ): Pick<OpenPool, 'excluded' | 'fenced'> | undefined {
   if (value === undefined) return {};
-  if (!Array.isArray(value) || !isWhole(withheld, 0, value.length)) return undefined;
+  if (!Array.isArray(value) || !isIntegerBetween(withheld, 0, value.length)) return undefined;
   const excluded: Prefix[] = [];
   for (const text of value.slice(withheld)) {
     const parsed = parseCidr(String(text));
     if (!parsed.ok) return undefined;
     excluded.push(parsed.value);
   }
-  if (!isWhole(fenced, 1, excluded.length)) return { excluded };
+  if (!isIntegerBetween(fenced, 1, excluded.length)) return { excluded };
   return { excluded, fenced: excluded.slice(-fenced) };
 }
 
@@ -222,7 +223,7 @@ export function parseLayoutFile(
   if (typeof parsed !== 'object' || parsed === null || Array.isArray(parsed))
     return refuse('bad-file', `${what} is not a JSON object: restart the agent`);
   const object: Readonly<Record<string, unknown>> = { ...parsed };
-  if (!isWhole(object.layout, 1, Number.MAX_SAFE_INTEGER))
+  if (!isIntegerBetween(object.layout, 1, Number.MAX_SAFE_INTEGER))
     return refuse('bad-file', `${what} has no layout version: restart the agent`);
   if (object.layout === layoutVersion) return ok(object);
   const newerOrOlder = object.layout > layoutVersion ? 'a newer' : 'an older';

@@ -23,16 +23,16 @@ import { growthLevel, levelOfPool } from '@hedgerow/core/internal/levels';
 import { parseNewPools } from '@hedgerow/core/internal/newPools';
 import {
   addedPrefixes,
+  autoBlockLength,
   findSetting,
-  fittedBlockLength,
   fixedKeys,
   formatSpan,
   largeBlockLength,
-  namesBlock,
   Pools,
   parseSpan,
   poolProperties,
   rangeWarnings,
+  specifiesBlockLength,
   splitSettings,
   withLiftableExclusions,
   withoutSpans,
@@ -221,7 +221,7 @@ function reportOf(parts: Needs, pool: Pool): PoolReport {
   // Use this copy only for a disabled pool. A pool's capacity is cached by object identity, so a copy misses the cache.
   const { disabled, ...enabled } = pool;
   const properties = poolProperties
-    .map(({ field, unset }) => [field, local[field] ?? pool[field] ?? unset])
+    .map(({ field, defaultValue }) => [field, local[field] ?? pool[field] ?? defaultValue])
     .filter(([, value]) => value !== undefined);
   return {
     ...{ name, prefix, blockLength, subnet },
@@ -322,7 +322,7 @@ function warningsOf({ name, gateway = 'none' }: PoolReport, next: Pool): readonl
 function planAddition(parts: Needs, text: string, writer: MemberId): Result<AdditionPlan> {
   const read = parseNewPools([text], allPools(parts));
   if (!read.ok) return refuseUnchanged(read.error);
-  const isSized = namesBlock(text);
+  const isSized = specifiesBlockLength(text);
   const [written] = read.value as readonly [Pool];
   const pool = isSized ? written : withExclusionsKept(parts, written);
   const { pools } = parts.env.replica;
@@ -452,7 +452,7 @@ function growthWarnings({ name, prefix, subnet }: Pool, grown: Pool): readonly s
  */
 export function smallBlockWarnings({ range: _, ...pool }: Pool): readonly string[] {
   const bits = bitsOf(prefixOf(pool.prefix).family);
-  const [size, fitted] = [2 ** (bits - pool.blockLength), fittedBlockLength(pool)];
+  const [size, fitted] = [2 ** (bits - pool.blockLength), autoBlockLength(pool)];
   if (size > 8 || pool.blockLength - fitted < 2) return [];
   return [
     `The pool keeps its very small blocks of /${pool.blockLength} (${addressCount(size)} each); a new pool of this size would get /${fitted}. ` +

@@ -127,15 +127,15 @@ export function poolsText(pools: readonly ListedPool[]): string {
       pool.prefix,
       pool.durable ? 'durable=only' : `block=${pool.blockLength}`,
       `subnet=${pool.subnet}`,
-      ...settingsOf(pool, ({ listed, field }) =>
-        pool.durable ? field === 'gateway' : listed === 'column',
+      ...settingsOf(pool, ({ listLayout, field }) =>
+        pool.durable ? field === 'gateway' : listLayout === 'column',
       ),
     ]),
   ).split('\n');
   return pools
     .flatMap((pool, at) => [
       lines[at] ?? '',
-      ...settingsOf(pool, ({ listed }) => listed === 'lines').map((text) => `    ${text}`),
+      ...settingsOf(pool, ({ listLayout }) => listLayout === 'lines').map((text) => `    ${text}`),
       ...seldomLine(pool),
       ...(pool.grownFrom === undefined ? [] : [`    grown from ${pool.grownFrom.join(', ')}`]),
       ...emptyZoneLines(pool).map((line) => `    ${line}`),
@@ -189,12 +189,15 @@ export function changedPoolText({ before, after, warnings }: PoolPlan): string {
 }
 
 /** The value as it is typed on a command line; a list yields one string per item. */
-function valuesOf(pool: PoolReport, { field, format, listed }: PoolProperty): readonly string[] {
+function valuesOf(
+  pool: PoolReport,
+  { field, format, listLayout }: PoolProperty,
+): readonly string[] {
   const values: Partial<Record<PoolProperty['field'], unknown>> = pool;
   if (field === 'quota' && pool.isQuotaWaived === true) return ['default'];
   if (values[field] !== undefined) return format(values[field]);
   if (field === 'disabled' || field === 'isolated') return ['false'];
-  return listed === 'lines' ? [] : ['default'];
+  return listLayout === 'lines' ? [] : ['default'];
 }
 
 function settingsOf(
@@ -212,12 +215,14 @@ function settingsOf(
  */
 function seldomLine(pool: PoolReport): readonly string[] {
   const values: Partial<Record<PoolProperty['field'], unknown>> = pool;
-  const groups = poolProperties.flatMap(({ field, unset, listed }) =>
-    typeof listed === 'object' && (values[field] ?? unset) !== unset ? [listed.group] : [],
+  const groups = poolProperties.flatMap(({ field, defaultValue, listLayout }) =>
+    typeof listLayout === 'object' && (values[field] ?? defaultValue) !== defaultValue
+      ? [listLayout.group]
+      : [],
   );
   const shown = settingsOf(
     pool,
-    ({ listed }) => typeof listed === 'object' && groups.includes(listed.group),
+    ({ listLayout }) => typeof listLayout === 'object' && groups.includes(listLayout.group),
   );
   return shown.length === 0 ? [] : [`    ${shown.join('  ')}`];
 }

@@ -5,7 +5,7 @@
  */
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { covers, formatPrefix, mergePrefixes, prefixOf, subtract } from '@hedgerow/core/address';
-import { namesBlock, poolProperties } from '@hedgerow/core/internal/pool';
+import { poolProperties, specifiesBlockLength } from '@hedgerow/core/internal/pool';
 import { checkPools, type Pool, parsePoolSpec } from '@hedgerow/core/pool';
 import type { PoolReport } from '../../contract/pools.ts';
 
@@ -104,7 +104,11 @@ function fixedProblem(now: Existing, declared: readonly PoolStep[]): string | un
   const { pool, spec = '' } = declared.find((step) => step.pool.name === now.name) ?? {};
   if (pool === undefined) return undefined;
   const fixed = [
-    ['block size', `/${now.blockLength}`, `/${(namesBlock(spec) ? pool : now).blockLength}`],
+    [
+      'block size',
+      `/${now.blockLength}`,
+      `/${(specifiesBlockLength(spec) ? pool : now).blockLength}`,
+    ],
     ['subnet', now.subnet, pool.subnet],
   ];
   const [what, from, to] = fixed.find(([, one, other]) => one !== other) ?? [];
