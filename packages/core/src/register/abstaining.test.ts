@@ -10,9 +10,9 @@ import {
 } from './index.ts';
 import {
   accept,
-  answered,
   ballot,
   deliver,
+  deliverAndPersist,
   guardian,
   initialState,
   type Letter,
@@ -33,22 +33,24 @@ describe('an acceptor', () => {
   const sow: Ask<string, Letter> = { owner: 'x', epoch: 2, type: 'seed', seed };
 
   it('makes no promise before it is seeded, and stores its enlistment before it confirms it', () => {
-    expect(answered(fresh(), prepare(ballot(1)))[1]).toMatchObject({ because: 'unseeded' });
-    expect(answered(fresh(), sow)[1]).toMatchObject({ because: 'invalid' });
+    expect(deliverAndPersist(fresh(), prepare(ballot(1)))[1]).toMatchObject({
+      because: 'unseeded',
+    });
+    expect(deliverAndPersist(fresh(), sow)[1]).toMatchObject({ because: 'invalid' });
     expect(deliver(fresh(), enlist)[1]).toMatchObject([
       { type: 'persist', record: { ready: true } },
     ]);
-    const [ready] = answered(fresh(), enlist);
-    const [seeded, answer] = answered(ready, sow);
+    const [ready] = deliverAndPersist(fresh(), enlist);
+    const [seeded, answer] = deliverAndPersist(ready, sow);
     expect(answer).toMatchObject({ type: 'seeded' });
     expect(seeded.record.accepted).toMatchObject({ ballot: { counter: 0 }, cell: { version: 5 } });
     // Ballot counters continue from that of the Stop.
     expect(seeded.record.promised).toEqual({ ...seedBallot, counter: 7 });
-    expect(answered(seeded, { ...sow })[0].record).toBe(seeded.record);
+    expect(deliverAndPersist(seeded, { ...sow })[0].record).toBe(seeded.record);
   });
 
   it('refuses a seed without a quorum of the previous guardians, or for another set or epoch', () => {
-    const [ready] = answered(fresh(), enlist);
+    const [ready] = deliverAndPersist(fresh(), enlist);
     const bad = [
       { ...seed, votes: [] },
       { ...seed, votes: [{ ...vote, signature: Uint8Array.of(0) }] },
@@ -62,29 +64,36 @@ describe('an acceptor', () => {
       },
     ];
     for (const each of bad) {
-      const [after, answer] = answered(ready, { ...sow, seed: each } as Ask<string, Letter>);
+      const [after, answer] = deliverAndPersist(ready, { ...sow, seed: each } as Ask<
+        string,
+        Letter
+      >);
       expect(answer).toMatchObject({ because: 'invalid' });
       expect(after.record.accepted).toBeUndefined();
     }
   });
 
   it('refuses a seed whose value exceeds the size limit', () => {
-    const [ready] = answered(fresh(), enlist);
+    const [ready] = deliverAndPersist(fresh(), enlist);
     const strict = { ...rules, isTooLarge: (value: string) => value.length > 0 };
     const { effects } = acceptorStep(strict, ready, { type: 'ask', from: 'x', ask: sow });
     expect(effects).toMatchObject([{ message: { of: 'seed', because: 'invalid' } }]);
   });
 
   it('confirms an enlistment only for the epoch that follows its recorded previous guardians', () => {
-    const [ready] = answered(fresh(), enlist);
-    expect(answered(ready, { ...enlist })[1]).toMatchObject({ type: 'ready' });
-    expect(answered(ready, { ...enlist, previous: set } as Ask<string, Letter>)[1]).toMatchObject({
+    const [ready] = deliverAndPersist(fresh(), enlist);
+    expect(deliverAndPersist(ready, { ...enlist })[1]).toMatchObject({ type: 'ready' });
+    expect(
+      deliverAndPersist(ready, { ...enlist, previous: set } as Ask<string, Letter>)[1],
+    ).toMatchObject({
       because: 'invalid',
     });
     const skipped = openAcceptor<string, Letter>(
       enlistedRecord('x', guardian, { ...set, epoch: 3 }, previous),
     );
-    expect(answered(skipped, { ...enlist, epoch: 3 })[1]).toMatchObject({ because: 'invalid' });
+    expect(deliverAndPersist(skipped, { ...enlist, epoch: 3 })[1]).toMatchObject({
+      because: 'invalid',
+    });
   });
 
   it('that is idle stores at once that it has stopped voting', () => {
@@ -108,23 +117,29 @@ describe('an acceptor', () => {
     ]);
     [state, effects] = step(state, { type: 'persisted' });
     expect(effects).toMatchObject([{ message: { because: 'abstains' } }]);
-    expect(answered(state, accept(ballot(3), 'a'))[1]).toMatchObject({ because: 'abstains' });
-    expect(answered(state, { ...enlist, epoch: 1 })[1]).toMatchObject({ because: 'abstains' });
+    expect(deliverAndPersist(state, accept(ballot(3), 'a'))[1]).toMatchObject({
+      because: 'abstains',
+    });
+    expect(deliverAndPersist(state, { ...enlist, epoch: 1 })[1]).toMatchObject({
+      because: 'abstains',
+    });
   });
 
   it('accepts a new start of the owner once the old one has stopped or been silent for three heartbeats', () => {
     const restarted = prepare(ballot(9, 'x', 'n2'));
     let [state] = step(initialState(), { type: 'heard', bootNonce: 'n' });
     for (let beat = 0; beat < silentHeartbeats; beat += 1) {
-      expect(answered(state, restarted)[1]).toMatchObject({ because: 'nonce' });
-      expect(answered(state, prepare(ballot(9, 'h')), 'h')[1]).toMatchObject({ type: 'promise' });
+      expect(deliverAndPersist(state, restarted)[1]).toMatchObject({ because: 'nonce' });
+      expect(deliverAndPersist(state, prepare(ballot(9, 'h')), 'h')[1]).toMatchObject({
+        type: 'promise',
+      });
       [state] = step(state, { type: 'heard', bootNonce: 'n2' });
       [state] = step(state, { type: 'heartbeat' });
     }
-    expect(answered(state, restarted)[1]).toMatchObject({ type: 'promise' });
+    expect(deliverAndPersist(state, restarted)[1]).toMatchObject({ type: 'promise' });
     [state] = step(initialState(), { type: 'heard', bootNonce: 'n' });
     [state] = step(state, { type: 'left', bootNonce: 'n' });
-    expect(answered(state, restarted)[1]).toMatchObject({ type: 'promise' });
+    expect(deliverAndPersist(state, restarted)[1]).toMatchObject({ type: 'promise' });
   });
 });
 
@@ -134,17 +149,19 @@ describe('an acceptor in contact with one start of the owner', () => {
 
   it('refuses prepares and accepts from another start, but not from other proposers', () => {
     const refusal = { type: 'refused', because: 'nonce' };
-    expect(answered(alive(), prepare(restarted))[1]).toMatchObject(refusal);
-    expect(answered(alive(), accept(restarted, 'a'))[1]).toMatchObject(refusal);
-    expect(answered(alive(), accept(ballot(9), 'a'))[1]).toMatchObject({ type: 'accepted' });
-    expect(answered(alive(), accept(ballot(9, 'h', 'k'), 'a'), 'h')[1]).toMatchObject({
+    expect(deliverAndPersist(alive(), prepare(restarted))[1]).toMatchObject(refusal);
+    expect(deliverAndPersist(alive(), accept(restarted, 'a'))[1]).toMatchObject(refusal);
+    expect(deliverAndPersist(alive(), accept(ballot(9), 'a'))[1]).toMatchObject({
+      type: 'accepted',
+    });
+    expect(deliverAndPersist(alive(), accept(ballot(9, 'h', 'k'), 'a'), 'h')[1]).toMatchObject({
       type: 'accepted',
     });
   });
 
   it('ignores other starts until that one has been silent for three heartbeats', () => {
     const [other] = step(alive(), { type: 'left', bootNonce: 'n2' });
-    expect(answered(other, prepare(restarted))[1]).toMatchObject({ because: 'nonce' });
+    expect(deliverAndPersist(other, prepare(restarted))[1]).toMatchObject({ because: 'nonce' });
     const [left] = step(initialState(), { type: 'left', bootNonce: 'n' });
     expect(left).toEqual(initialState());
     expect(step(initialState(), { type: 'heartbeat' })[0]).toEqual(initialState());
@@ -169,8 +186,8 @@ it('a seed is refused by a guardian that has stopped voting, and if it skips an 
   const sow: Ask<string, Letter> = { owner: 'x', epoch: 3, type: 'seed', seed };
   const between = { ...seed, stop: { ...stop, next: { ...set, epoch: 2 } } };
   for (const ask of [sow, { ...sow, seed: between } as Ask<string, Letter>]) {
-    expect(answered(openAcceptor(record), ask)[1]).toMatchObject({ because: 'invalid' });
+    expect(deliverAndPersist(openAcceptor(record), ask)[1]).toMatchObject({ because: 'invalid' });
   }
   const silent = openAcceptor<string, Letter>({ ...record, abstains: 'rolled back' });
-  expect(answered(silent, sow)[1]).toMatchObject({ of: 'seed', because: 'abstains' });
+  expect(deliverAndPersist(silent, sow)[1]).toMatchObject({ of: 'seed', because: 'abstains' });
 });

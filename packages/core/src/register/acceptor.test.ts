@@ -3,10 +3,10 @@ import { describe, expect, it } from 'vitest';
 import { type Ask, counterLimit, longestLeap, nextBallot } from './index.ts';
 import {
   accept,
-  answered,
   ballot,
   basis,
   deliver,
+  deliverAndPersist,
   guardian,
   initialState,
   type Letter,
@@ -39,7 +39,7 @@ describe('an acceptor', () => {
   });
 
   it('repeats a promise or refuses a lower ballot without a disk write', () => {
-    const [promised] = answered(initialState(), prepare(ballot(3)));
+    const [promised] = deliverAndPersist(initialState(), prepare(ballot(3)));
     expect(deliver(promised, prepare(ballot(3)))[1]).toMatchObject([{ type: 'send' }]);
     expect(deliver(promised, prepare(ballot(2)))[1]).toMatchObject([
       { message: { type: 'refused', because: 'promised', promised: { counter: 3 } } },
@@ -102,70 +102,72 @@ describe('writes that queue behind a disk write', () => {
 
 describe('an acceptor', () => {
   it("promises a proposer's next ballot when it accepts its proposal", () => {
-    const [state] = answered(initialState(), accept(ballot(1), 'a'));
+    const [state] = deliverAndPersist(initialState(), accept(ballot(1), 'a'));
     expect(state.record.promised).toEqual(nextBallot(ballot(1)));
-    const [, no] = answered(state, prepare(ballot(2, 'w')), 'w');
+    const [, no] = deliverAndPersist(state, prepare(ballot(2, 'w')), 'w');
     expect(no).toMatchObject({ type: 'refused', because: 'promised' });
-    const [, yes] = answered(state, accept(ballot(2), 'b', '1.1.a', '1.2.ab'));
+    const [, yes] = deliverAndPersist(state, accept(ballot(2), 'b', '1.1.a', '1.2.ab'));
     expect(yes).toMatchObject({ type: 'accepted', digest: '1.2.ab' });
   });
 
   it('limits how far one message can raise the ballot counter, so that no proposer can exhaust it', () => {
     const end = ballot(counterLimit, 'y');
-    const [kept, no] = answered(initialState(), prepare(end), 'y');
+    const [kept, no] = deliverAndPersist(initialState(), prepare(end), 'y');
     expect([kept.record.promised.counter, no]).toMatchObject([0, { because: 'invalid' }]);
-    expect(answered(initialState(), prepare(ballot(longestLeap, 'y')), 'y')[1]?.type).toBe(
+    expect(deliverAndPersist(initialState(), prepare(ballot(longestLeap, 'y')), 'y')[1]?.type).toBe(
       'promise',
     );
     const far = ballot(longestLeap + 1, 'y');
-    const [nearer, not] = answered(initialState(), prepare(far), 'y');
+    const [nearer, not] = deliverAndPersist(initialState(), prepare(far), 'y');
     expect([nearer.record.promised.counter, not]).toMatchObject([
       longestLeap,
       { because: 'invalid' },
     ]);
-    expect(answered(nearer, prepare(far), 'y')[1]).toMatchObject({ type: 'promise' });
+    expect(deliverAndPersist(nearer, prepare(far), 'y')[1]).toMatchObject({ type: 'promise' });
   });
 
   it('refuses a proposal with a wrong digest, an inapplicable change, a bad signature or another sender', () => {
     const invalid = { type: 'refused', because: 'invalid' };
-    expect(answered(initialState(), accept(ballot(1), 'a', '1.0.', '1.1.b'))[1]).toMatchObject(
+    expect(
+      deliverAndPersist(initialState(), accept(ballot(1), 'a', '1.0.', '1.1.b'))[1],
+    ).toMatchObject(invalid);
+    expect(deliverAndPersist(initialState(), accept(ballot(1), '!'))[1]).toMatchObject(invalid);
+    expect(
+      deliverAndPersist(initialState(), {
+        ...accept(ballot(1), 'a'),
+        signature: Uint8Array.of(0),
+      } as Ask<string, Letter>)[1],
+    ).toMatchObject(invalid);
+    expect(deliverAndPersist(initialState(), accept(ballot(1), 'a'), 'y')[1]).toMatchObject(
       invalid,
     );
-    expect(answered(initialState(), accept(ballot(1), '!'))[1]).toMatchObject(invalid);
-    expect(
-      answered(initialState(), { ...accept(ballot(1), 'a'), signature: Uint8Array.of(0) } as Ask<
-        string,
-        Letter
-      >)[1],
-    ).toMatchObject(invalid);
-    expect(answered(initialState(), accept(ballot(1), 'a'), 'y')[1]).toMatchObject(invalid);
   });
 
   it('that lacks the parent cell accepts a proposal only as a whole cell', () => {
     const late = accept(ballot(2), 'b', '1.1.a', '1.2.ab');
-    const [state, no] = answered(initialState(), late);
+    const [state, no] = deliverAndPersist(initialState(), late);
     expect(no).toMatchObject({ type: 'refused', because: 'lacks' });
     const cell = { version: 2, mark: '', value: 'ab' };
     const whole = { ...late, body: { kind: 'whole' as const, cell } } as Ask<string, Letter>;
-    expect(answered(state, whole)[1]).toMatchObject({ type: 'accepted' });
+    expect(deliverAndPersist(state, whole)[1]).toMatchObject({ type: 'accepted' });
     const keep = { ...late, body: { kind: 'keep' as const } } as Ask<string, Letter>;
-    expect(answered(state, keep)[1]).toMatchObject({ because: 'lacks' });
+    expect(deliverAndPersist(state, keep)[1]).toMatchObject({ because: 'lacks' });
   });
 
   it('freezes the register when the owner signs two values under one ballot, and replies with the proof', () => {
-    const [state] = answered(initialState(), accept(ballot(1), 'a'));
-    const [again, same] = answered(state, accept(ballot(1), 'a'));
+    const [state] = deliverAndPersist(initialState(), accept(ballot(1), 'a'));
+    const [again, same] = deliverAndPersist(state, accept(ballot(1), 'a'));
     expect(same).toMatchObject({ type: 'accepted' });
-    const [frozen, proof] = answered(again, accept(ballot(1), 'b'));
+    const [frozen, proof] = deliverAndPersist(again, accept(ballot(1), 'b'));
     expect(proof).toMatchObject({ type: 'frozen', proof: { digests: ['1.1.a', '1.1.b'] } });
-    expect(answered(frozen, prepare(ballot(9)))[1]).toMatchObject({ type: 'frozen' });
+    expect(deliverAndPersist(frozen, prepare(ballot(9)))[1]).toMatchObject({ type: 'frozen' });
     const told = {
       owner: 'x',
       epoch: 1,
       type: 'freeze' as const,
       proof: frozen.record.frozen as never,
     };
-    expect(answered(initialState(), told)[1]).toMatchObject({ type: 'frozen' });
+    expect(deliverAndPersist(initialState(), told)[1]).toMatchObject({ type: 'frozen' });
     const [kept, effects] = deliver(initialState(), {
       ...told,
       proof: { ...(frozen.record.frozen as object), digests: ['d', 'd'] } as never,
@@ -176,16 +178,16 @@ describe('an acceptor', () => {
 
 describe('an accepted cell', () => {
   it('can be accepted under a higher ballot without being sent again', () => {
-    const [state] = answered(initialState(), accept(ballot(1), 'a'));
+    const [state] = deliverAndPersist(initialState(), accept(ballot(1), 'a'));
     const body = { kind: 'keep' as const, basis: basis('1.1.a', ballot(1)) };
     const keep = { ...accept(ballot(5, 'y'), 'a'), body };
-    const [after, answer] = answered(state, keep as Ask<string, Letter>, 'y');
+    const [after, answer] = deliverAndPersist(state, keep as Ask<string, Letter>, 'y');
     expect(answer).toMatchObject({ type: 'accepted', ballot: ballot(5, 'y'), digest: '1.1.a' });
     expect(after.record.accepted).toMatchObject({ cell: { value: 'a' }, ballot: ballot(5, 'y') });
-    const [, promise] = answered(after, prepare(ballot(7, 'z')), 'z');
+    const [, promise] = deliverAndPersist(after, prepare(ballot(7, 'z')), 'z');
     expect(promise).toHaveProperty('accepted.cell');
     const known = { ...prepare(ballot(8, 'z')), has: '1.1.a' } as Ask<string, Letter>;
-    expect(answered(after, known, 'z')[1]).not.toHaveProperty('accepted.cell');
+    expect(deliverAndPersist(after, known, 'z')[1]).not.toHaveProperty('accepted.cell');
   });
 
   it('has no successor once it is a Stop', () => {
@@ -194,9 +196,9 @@ describe('an accepted cell', () => {
       ...accept(ballot(1), 'v', '', '1.3.v'),
       body: { kind: 'whole' as const, cell },
     };
-    const [stopped] = answered(initialState(), whole as Ask<string, Letter>);
+    const [stopped] = deliverAndPersist(initialState(), whole as Ask<string, Letter>);
     expect(stopped.record.accepted?.cell).toEqual(cell);
     const more = accept(ballot(2), 'w', '1.3.v', '1.4.vw');
-    expect(answered(stopped, more)[1]).toMatchObject({ because: 'invalid' });
+    expect(deliverAndPersist(stopped, more)[1]).toMatchObject({ because: 'invalid' });
   });
 });

@@ -20,7 +20,7 @@ import type { Ballot } from './types.ts';
 export const silentHeartbeats = 3;
 
 /** Maximum number of requests queued behind a disk write. Further ones are dropped, and their senders retry. */
-const maxWaiting = 64;
+const maxQueuedRequests = 64;
 
 interface Envelope<V, C> {
   readonly to: MemberId;
@@ -114,35 +114,42 @@ export function acceptorStep<V, C>(
 ): AcceptorStep<V, C> {
   switch (input.type) {
     case 'ask': {
-      if (state.waiting.length >= maxWaiting) return still(state);
+      if (state.waiting.length >= maxQueuedRequests) return noEffects(state);
       const { from, ask } = input;
-      return work(rules, { ...state, waiting: [...state.waiting, { from, ask }] }, []);
+      return processQueue(rules, { ...state, waiting: [...state.waiting, { from, ask }] }, []);
     }
     case 'persisted': {
-      const { flight, ...rest } = state;
-      if (flight === undefined) throw new Error('acceptor: persisted without a persist in flight');
-      const sends = flight.answers.map((each) => ({ type: 'send' as const, ...each }));
-      return work(rules, { ...rest, record: flight.record }, sends);
+      const { flight: pendingWrite, ...rest } = state;
+      if (pendingWrite === undefined)
+        throw new Error('acceptor: persisted without a persist in flight');
+      const sends = pendingWrite.answers.map((each) => ({ type: 'send' as const, ...each }));
+      return processQueue(rules, { ...rest, record: pendingWrite.record }, sends);
     }
     case 'persistFailed': {
-      const { flight, ...rest } = state;
-      if (flight === undefined) throw new Error('acceptor: a failure without a persist in flight');
-      if (flight.record.abstains === rest.record.abstains) return work(rules, rest, []);
-      return still({ ...rest, suspected: flight.record.abstains as string, waiting: [] });
+      const { flight: pendingWrite, ...rest } = state;
+      if (pendingWrite === undefined)
+        throw new Error('acceptor: a failure without a persist in flight');
+      if (pendingWrite.record.abstains === rest.record.abstains)
+        return processQueue(rules, rest, []);
+      return noEffects({ ...rest, suspected: pendingWrite.record.abstains as string, waiting: [] });
     }
     case 'suspect': {
-      const { flight } = state;
-      const muted = flight === undefined ? state : { ...state, flight: { ...flight, answers: [] } };
-      return work(rules, { ...muted, suspected: input.reason }, []);
+      const { flight: pendingWrite } = state;
+      const withoutAnswers =
+        pendingWrite === undefined ? state : { ...state, flight: { ...pendingWrite, answers: [] } };
+      return processQueue(rules, { ...withoutAnswers, suspected: input.reason }, []);
     }
     default:
-      return still(watch(state, input));
+      return noEffects(trackOwnerLiveness(state, input));
   }
 }
 
-type Sign = Extract<AcceptorInput<never, never>, { type: 'heard' | 'left' | 'heartbeat' }>;
+type LivenessInput = Extract<AcceptorInput<never, never>, { type: 'heard' | 'left' | 'heartbeat' }>;
 
-function watch<V, C>(state: AcceptorState<V, C>, input: Sign): AcceptorState<V, C> {
+function trackOwnerLiveness<V, C>(
+  state: AcceptorState<V, C>,
+  input: LivenessInput,
+): AcceptorState<V, C> {
   const { heard } = state;
   switch (input.type) {
     case 'heartbeat':
@@ -154,23 +161,23 @@ function watch<V, C>(state: AcceptorState<V, C>, input: Sign): AcceptorState<V, 
       return heard?.bootNonce === input.bootNonce ? rest : state;
     }
     case 'heard': {
-      const isOther = heard !== undefined && heard.bootNonce !== input.bootNonce;
-      if (isOther && heard.silent < silentHeartbeats) return state;
+      const isOtherStart = heard !== undefined && heard.bootNonce !== input.bootNonce;
+      if (isOtherStart && heard.silent < silentHeartbeats) return state;
       return { ...state, heard: { bootNonce: input.bootNonce, silent: 0 } };
     }
   }
 }
 
 /** Handles queued requests until one needs a disk write. */
-function work<V, C>(
+function processQueue<V, C>(
   rules: Rules<V, C>,
-  from: AcceptorState<V, C>,
+  initial: AcceptorState<V, C>,
   sends: readonly AcceptorEffect<V, C>[],
 ): AcceptorStep<V, C> {
-  let state = from;
+  let state = initial;
   const effects = [...sends];
   while (state.flight === undefined) {
-    if (state.suspected !== undefined) return suspect(state, state.suspected, effects);
+    if (state.suspected !== undefined) return stopVoting(state, state.suspected, effects);
     const [first] = state.waiting;
     if (first === undefined) break;
     const { record, answer, waiting } = decideQueued(rules, state, first);
@@ -197,40 +204,43 @@ function decideQueued<V, C>(
   state: AcceptorState<V, C>,
   first: Request<V, C>,
 ): AcceptorDecision<V, C> & Pick<AcceptorState<V, C>, 'waiting'> {
-  const isBusy = (ballot: Ballot): boolean => isOwnerBusy(state, ballot);
-  let decision = handleRequest(rules, state.record, first.from, first.ask, isBusy);
+  const hasOtherStart = (ballot: Ballot): boolean => isOtherStartAlive(state, ballot);
+  let decision = handleRequest(rules, state.record, first.from, first.ask, hasOtherStart);
   let handled = 1;
-  const start = decision.answer?.type === 'accepted' ? writingStart(first) : undefined;
+  const bootNonce = decision.answer?.type === 'accepted' ? ownerWriteNonce(first) : undefined;
   for (const next of state.waiting.slice(1)) {
-    if (start === undefined || writingStart(next) !== start) break;
-    const later = handleRequest(rules, decision.record, next.from, next.ask, isBusy);
-    if (later.answer?.type !== 'accepted') break;
-    decision = later;
+    if (bootNonce === undefined || ownerWriteNonce(next) !== bootNonce) break;
+    const nextDecision = handleRequest(rules, decision.record, next.from, next.ask, hasOtherStart);
+    if (nextDecision.answer?.type !== 'accepted') break;
+    decision = nextDecision;
     handled += 1;
   }
   return { ...decision, waiting: state.waiting.slice(handled) };
 }
 
 /** The boot nonce of the owner's start, if the request is a write of the owner. */
-function writingStart<V, C>({ from, ask }: Request<V, C>): string | undefined {
+function ownerWriteNonce<V, C>({ from, ask }: Request<V, C>): string | undefined {
   return ask.type === 'accept' && from === ask.owner ? ask.ballot.bootNonce : undefined;
 }
 
-function suspect<V, C>(
+function stopVoting<V, C>(
   { suspected: _, ...state }: AcceptorState<V, C>,
   reason: string,
   sends: readonly AcceptorEffect<V, C>[],
 ): AcceptorStep<V, C> {
   const record = { ...state.record, abstains: reason };
-  const flight = { record, answers: [] };
-  return { state: { ...state, flight }, effects: [...sends, { type: 'persist', record }] };
+  const pendingWrite = { record, answers: [] };
+  return {
+    state: { ...state, flight: pendingWrite },
+    effects: [...sends, { type: 'persist', record }],
+  };
 }
 
-function isOwnerBusy<V, C>({ record, heard }: AcceptorState<V, C>, ballot: Ballot): boolean {
+function isOtherStartAlive<V, C>({ record, heard }: AcceptorState<V, C>, ballot: Ballot): boolean {
   if (heard === undefined || ballot.proposer !== record.owner) return false;
   return heard.bootNonce !== ballot.bootNonce && heard.silent < silentHeartbeats;
 }
 
-function still<V, C>(state: AcceptorState<V, C>): AcceptorStep<V, C> {
+function noEffects<V, C>(state: AcceptorState<V, C>): AcceptorStep<V, C> {
   return { state, effects: [] };
 }

@@ -3,7 +3,7 @@ import { type Ballot, longestLeap, seedBallot } from './index.ts';
 import {
   deliverAnswer,
   Guardians,
-  opened,
+  newProposer,
   owner,
   type Reply,
   read,
@@ -17,7 +17,7 @@ it('the seed ballot, which guardians have stored on disk, keeps its released val
 
 describe('a refusal', () => {
   it("that reports a huge ballot counter raises the proposer's counter by at most half of the allowed jump", () => {
-    const step = start(opened(), read);
+    const step = start(newProposer(), read);
     const promised: Ballot = { counter: 2 ** 47, proposer: 'y', bootNonce: 'm' };
     const ballot: Ballot = { counter: 1, proposer: owner, bootNonce: 'n' };
     const about = { owner, epoch: 1, guardian: { member: 'a', store: 'sa' }, ballot };

@@ -15,17 +15,17 @@ export const counterLimit: number = 2 ** 48;
 export const longestLeap: number = 2 ** 20;
 
 /**
- * Caps a counter that a guardian reports (`named`) at half of `longestLeap` above the proposer's own. Otherwise one
+ * Caps a counter that a guardian reports (`reported`) at half of `longestLeap` above the proposer's own. Otherwise one
  * Byzantine guardian could push the proposer to `counterLimit`.
  */
-export function believable(own: number, named: number): number {
-  return Math.min(named, own + longestLeap / 2);
+export function capReportedCounter(ownCounter: number, reported: number): number {
+  return Math.min(reported, ownCounter + longestLeap / 2);
 }
 
 /** Sort order of ballots: negative if `a` is lower, zero if they are equal, positive if `a` is higher. */
 export function compareBallots(a: Ballot, b: Ballot): number {
   if (a.counter !== b.counter) return a.counter - b.counter;
-  return compareTexts(a.proposer, b.proposer) || compareTexts(a.bootNonce, b.bootNonce);
+  return compareStrings(a.proposer, b.proposer) || compareStrings(a.bootNonce, b.bootNonce);
 }
 
 /** True if the two ballots are equal. */
@@ -44,7 +44,7 @@ export function nextBallot(ballot: Ballot): Ballot {
 }
 
 /** Compares strings by code unit, so that the order does not depend on a node's locale. */
-export function compareTexts(a: string, b: string): number {
+export function compareStrings(a: string, b: string): number {
   if (a === b) return 0;
   return a < b ? -1 : 1;
 }

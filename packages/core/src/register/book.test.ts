@@ -5,7 +5,7 @@ import { recordId, signRecord } from '../entries/names.ts';
 import type { RecordBody, SignedRecord, SignedRegister } from '../entries/types.ts';
 import type { GuardianSet } from '../estate/types.ts';
 import { digestOfHead } from './estateRules.ts';
-import { certificateOf, proofOf, type Shown, setOf } from './fixtures.ts';
+import { type CertificateSpec, certificateOf, proofOf, setOf } from './fixtures.ts';
 import { type Certificate, createRegisterBook, encodeCertificate } from './index.ts';
 
 const network = `sha256:${'ab'.repeat(32)}`;
@@ -15,7 +15,7 @@ const second = setOf(2, 'a', 'b', 'x');
 const third = setOf(3, 'a', 'b', 'c', 'd');
 const fourth = setOf(4, 'b', 'c', 'd', 'e');
 
-function certificate(shown: Partial<Shown> & Pick<Shown, 'set'>): Certificate {
+function certificate(shown: Partial<CertificateSpec> & Pick<CertificateSpec, 'set'>): Certificate {
   return certificateOf({ network, owner, ...shown });
 }
 

@@ -19,9 +19,9 @@ import { internString } from '../sharedText.ts';
 import { appended } from '../shortLists.ts';
 import {
   type Certificate,
+  certifiedDigest,
   decodeCertificate,
   decodeProof,
-  digestShown,
   isCertified,
   vouchesFor,
 } from './certificate.ts';
@@ -37,7 +37,7 @@ interface CertificateEntry {
 }
 
 /** A reconfiguration, and a reference to the entry from which its votes can be decoded. */
-interface KnownStop {
+interface KnownReconfiguration {
   readonly epoch: number;
   /** The first digits of the reconfiguration's digest. */
   readonly digestPrefix: string;
@@ -57,9 +57,9 @@ const digestPrefixLength = 12;
  * Keeps the reconfigurations of each register's last few epochs, to seed guardians that missed one. No guardian asks
  * about older epochs. The methods' parameter `latest` is the register's latest known epoch.
  */
-class KnownStops {
+class KnownReconfigurations {
   private readonly network: NetworkId;
-  private readonly stops = new Map<MemberId, readonly KnownStop[]>();
+  private readonly reconfigurations = new Map<MemberId, readonly KnownReconfiguration[]>();
 
   constructor(network: NetworkId) {
     this.network = network;
@@ -67,31 +67,34 @@ class KnownStops {
 
   add({ certificate, place }: CertificateEntry, latest: number): void {
     const { owner, epoch } = certificate;
-    if (isOld(epoch, latest)) return;
-    const known = this.stops.get(owner) ?? [];
-    const digestPrefix = digestShown(this.network, certificate).slice(0, digestPrefixLength);
+    if (isOldEpoch(epoch, latest)) return;
+    const known = this.reconfigurations.get(owner) ?? [];
+    const digestPrefix = certifiedDigest(this.network, certificate).slice(0, digestPrefixLength);
     if (known.some((each) => each.epoch === epoch && each.digestPrefix === digestPrefix)) return;
     // Drop old reconfigurations to bound memory: a long-lived member changes guardians often, and each reconfiguration
     // has several votes.
-    const others = known.filter((each) => !isOld(each.epoch, latest));
-    this.stops.set(internString(owner), appended(others, { epoch, digestPrefix, place }));
+    const others = known.filter((each) => !isOldEpoch(each.epoch, latest));
+    this.reconfigurations.set(
+      internString(owner),
+      appended(others, { epoch, digestPrefix, place }),
+    );
   }
 
   of(owner: MemberId, epoch: number, latest: number): readonly StopProof[] {
-    if (isOld(epoch, latest)) return [];
-    const known = (this.stops.get(owner) ?? []).filter((each) => each.epoch === epoch);
+    if (isOldEpoch(epoch, latest)) return [];
+    const known = (this.reconfigurations.get(owner) ?? []).filter((each) => each.epoch === epoch);
     return known.flatMap(({ place: { entry } }) => {
-      const read =
+      const decoded =
         entry.type === 'register' ? decodeCertificate(entry.body.certificate) : undefined;
-      if (!read?.ok) return [];
-      const { ballot, votes, head } = read.value;
-      const digest = digestShown(this.network, read.value);
+      if (!decoded?.ok) return [];
+      const { ballot, votes, head } = decoded.value;
+      const digest = certifiedDigest(this.network, decoded.value);
       return head.next === undefined ? [] : [{ ballot, digest, votes, next: head.next }];
     });
   }
 }
 
-function isOld(epoch: number, latest: number): boolean {
+function isOldEpoch(epoch: number, latest: number): boolean {
   return latest > epoch + retainedEpochs;
 }
 
@@ -104,7 +107,7 @@ export function createRegisterBook(
   trust: GiveUpTrust,
   base?: BookBase,
 ): RegisterBook {
-  return new Book(network, trust, base);
+  return new ProofIndex(network, trust, base);
 }
 
 /** The state of the registers according to a checkpoint. It is trusted without proofs. */
@@ -114,29 +117,29 @@ interface BookBase {
   readonly tombstones: { has(member: MemberId): boolean };
 }
 
-class Book implements RegisterBook {
+class ProofIndex implements RegisterBook {
   private readonly network: NetworkId;
   private readonly trust: GiveUpTrust;
   private readonly sets = new KnownSets();
-  private readonly stops: KnownStops;
+  private readonly reconfigurations: KnownReconfigurations;
   private readonly departed = new Set<MemberId>();
   readonly overridden = new Map<MemberId, GiveUpOrder>();
-  private readonly back = new Map<MemberId, GuardianSet>();
+  private readonly restoredSets = new Map<MemberId, GuardianSet>();
   /** Certificates that no proven guardian set backs yet, by owner and epoch. */
   private readonly waiting = new Map<string, CertificateEntry[]>();
   /** Overrides whose ordering key is not known to be an authority yet, by that key. */
-  private readonly unordered = new Map<MemberId, Override[]>();
+  private readonly pendingOverrides = new Map<MemberId, Override[]>();
 
   private readonly retired: BookBase['tombstones'] | undefined;
 
   constructor(network: NetworkId, trust: GiveUpTrust, base: BookBase | undefined) {
     this.network = network;
     this.trust = trust;
-    this.stops = new KnownStops(network);
+    this.reconfigurations = new KnownReconfigurations(network);
     this.retired = base?.tombstones;
     for (const [owner, sets] of base?.guardians ?? [])
       for (const set of sets) this.sets.add(owner, set);
-    for (const owner of base?.ended.keys() ?? []) this.end(owner);
+    for (const owner of base?.ended.keys() ?? []) this.markDeparted(owner);
   }
 
   add(entry: SignedRegister, place: CertificateEntry['place'] = { entry }): boolean {
@@ -145,14 +148,16 @@ class Book implements RegisterBook {
     const decoded = decodeProof(body.certificate);
     if (!decoded.ok || decoded.value.owner !== body.owner) return false;
     const proof = decoded.value;
-    return 'kind' in proof ? this.overrule(proof) : this.learn([{ certificate: proof, place }]);
+    return 'kind' in proof
+      ? this.applyOverride(proof)
+      : this.applyCertificates([{ certificate: proof, place }]);
   }
 
   recheck(): void {
-    for (const [by, overrides] of this.unordered) {
+    for (const [by, overrides] of this.pendingOverrides) {
       if (!this.trust.authorities.has(by)) continue;
-      this.unordered.delete(by);
-      for (const override of overrides) this.overrule(override);
+      this.pendingOverrides.delete(by);
+      for (const override of overrides) this.applyOverride(override);
     }
   }
 
@@ -165,11 +170,11 @@ class Book implements RegisterBook {
   }
 
   stopsOf(owner: MemberId, epoch: number): readonly StopProof[] {
-    return this.stops.of(owner, epoch, this.sets.latestEpoch(owner));
+    return this.reconfigurations.of(owner, epoch, this.sets.latestEpoch(owner));
   }
 
   hasKept(member: MemberId, owner: MemberId): boolean {
-    return this.sets.names(owner, member);
+    return this.sets.wasGuardian(owner, member);
   }
 
   keptBy(guardian: Guardian): number {
@@ -185,7 +190,7 @@ class Book implements RegisterBook {
   }
 
   givenBack(owner: MemberId): GuardianSet | undefined {
-    return this.back.get(owner);
+    return this.restoredSets.get(owner);
   }
 
   vouchedBy({ body, certificate: bytes }: SignedRecord): MemberId | undefined {
@@ -195,7 +200,7 @@ class Book implements RegisterBook {
     const isProven =
       'kind' in proof
         ? overrideVouches(proof, body) && this.isSigned(proof)
-        : vouchesFor(proof, body) && this.backing(proof) !== undefined;
+        : vouchesFor(proof, body) && this.certifyingSet(proof) !== undefined;
     return isProven ? proof.owner : undefined;
   }
 
@@ -203,28 +208,29 @@ class Book implements RegisterBook {
     return isOverrideValid(this.network, this.trust, override);
   }
 
-  private end(owner: MemberId): void {
-    if (!this.departed.has(owner)) this.sets.end(owner);
+  private markDeparted(owner: MemberId): void {
+    if (!this.departed.has(owner)) this.sets.markDeparted(owner);
     this.departed.add(internString(owner));
   }
 
   /** Applies an override, which ends a register or makes its owner its only guardian. True if that is new. */
-  private overrule(override: Override): boolean {
+  private applyOverride(override: Override): boolean {
     const { owner, next, order } = override;
     if (!this.trust.authorities.has(order.by)) {
-      getOrCompute(this.unordered, order.by, () => []).push(override);
+      getOrCompute(this.pendingOverrides, order.by, () => []).push(override);
       return false;
     }
     if (!this.isSigned(override)) return false;
     if (next !== undefined) {
-      if (isLater(next, this.back.get(owner))) this.back.set(owner, next);
+      if (isLater(next, this.restoredSets.get(owner))) this.restoredSets.set(owner, next);
       if (!this.sets.add(owner, next)) return false;
-      this.learn(this.woken(owner, next.epoch));
+      this.applyCertificates(this.takeDeferred(owner, next.epoch));
       return true;
     }
     const known = this.overridden.get(owner);
-    if (known === undefined || rankOf(order) < rankOf(known)) this.overridden.set(owner, order);
-    this.end(owner);
+    if (known === undefined || orderSortKey(order) < orderSortKey(known))
+      this.overridden.set(owner, order);
+    this.markDeparted(owner);
     return known === undefined;
   }
 
@@ -233,14 +239,14 @@ class Book implements RegisterBook {
    * certificates that waited for that set are applied too, without recursion because chains can be long. Returns true
    * if a new set or seal was learned.
    */
-  private learn(first: readonly CertificateEntry[]): boolean {
+  private applyCertificates(first: readonly CertificateEntry[]): boolean {
     let isNew = false;
     const work = [...first];
     for (let next = work.pop(); next !== undefined; next = work.pop()) {
       const { certificate } = next;
-      const set = this.backing(certificate);
+      const set = this.certifyingSet(certificate);
       if (set === undefined) {
-        this.wait(next);
+        this.defer(next);
         continue;
       }
       const { owner, epoch, head } = certificate;
@@ -248,14 +254,14 @@ class Book implements RegisterBook {
       // previous epoch's reconfiguration.
       if (epoch === 1) this.sets.add(owner, set);
       if (head.sealed && !this.departed.has(owner)) {
-        this.end(owner);
+        this.markDeparted(owner);
         isNew = true;
       }
       if (head.next?.epoch !== epoch + 1) continue;
-      this.stops.add(next, this.sets.latestEpoch(owner));
+      this.reconfigurations.add(next, this.sets.latestEpoch(owner));
       if (!this.sets.add(owner, head.next)) continue;
       isNew = true;
-      work.push(...this.woken(owner, epoch + 1));
+      work.push(...this.takeDeferred(owner, epoch + 1));
     }
     return isNew;
   }
@@ -263,22 +269,22 @@ class Book implements RegisterBook {
   /**
    * Returns the set of guardians of which a quorum signed the certificate's votes, or undefined if no known set fits.
    */
-  private backing(certificate: Certificate): GuardianSet | undefined {
+  private certifyingSet(certificate: Certificate): GuardianSet | undefined {
     const { owner, epoch } = certificate;
-    const sets = epoch === 1 ? ownSets(certificate) : this.sets.of(owner, epoch);
+    const sets = epoch === 1 ? ownerOnlySets(certificate) : this.sets.of(owner, epoch);
     return sets.find((set) => isCertified(this.network, this.trust.verify, certificate, set));
   }
 
-  private wait(item: CertificateEntry): void {
+  private defer(item: CertificateEntry): void {
     const { owner, epoch } = item.certificate;
     getOrCompute(this.waiting, keyOf(owner, epoch), () => []).push(item);
   }
 
-  private woken(owner: MemberId, epoch: number): readonly CertificateEntry[] {
+  private takeDeferred(owner: MemberId, epoch: number): readonly CertificateEntry[] {
     const key = keyOf(owner, epoch);
-    const woken = this.waiting.get(key) ?? [];
+    const deferred = this.waiting.get(key) ?? [];
     this.waiting.delete(key);
-    return woken;
+    return deferred;
   }
 }
 
@@ -286,14 +292,14 @@ class Book implements RegisterBook {
  * Returns the possible guardian sets of epoch 1, in which the owner is its own only guardian. There is one set for each
  * store id under which the owner voted in this certificate.
  */
-function ownSets({ owner, votes }: Certificate): readonly GuardianSet[] {
+function ownerOnlySets({ owner, votes }: Certificate): readonly GuardianSet[] {
   return votes
     .filter(({ guardian }) => guardian.member === owner)
     .map(({ guardian }) => ({ epoch: 1, members: [guardian] }));
 }
 
 /** Sort key of orders to force-forget one member. Every node picks the order with the smallest heir id. */
-function rankOf({ heir, by }: GiveUpOrder): string {
+function orderSortKey({ heir, by }: GiveUpOrder): string {
   return `${heir} ${by}`;
 }
 

@@ -18,7 +18,7 @@ import type { Cell, Digest } from './cell.ts';
 import { digestOfHead, type Head, headOf, statementBytes, vouchedRecords } from './estateRules.ts';
 import { isOnPath, type MerklePath, merklePath } from './merkle.ts';
 import type { Override } from './override.ts';
-import { newSetText } from './quorum.ts';
+import { computeSetText } from './quorum.ts';
 import { isDecided } from './seed.ts';
 import type { Ballot, Vote } from './types.ts';
 
@@ -45,14 +45,14 @@ export function certify(
   record?: RecordId,
 ): Certificate | undefined {
   const { ballot, cell, votes } = decided;
-  const bare = { owner, epoch, ballot, head: headOf(cell), votes };
-  if (record === undefined) return bare;
+  const certificate = { owner, epoch, ballot, head: headOf(cell), votes };
+  if (record === undefined) return certificate;
   const path = merklePath(vouchedRecords(cell.value), record);
-  return path === undefined ? undefined : { ...bare, path };
+  return path === undefined ? undefined : { ...certificate, path };
 }
 
 /** Cache of `isCertified` by cluster id and guardian set, because verifying signatures is expensive. */
-const answers = new WeakMap<Verify, WeakMap<Certificate, Map<string, boolean>>>();
+const certifiedCache = new WeakMap<Verify, WeakMap<Certificate, Map<string, boolean>>>();
 
 /** True if a quorum of `set` voted for the certificate's cell. The result is cached, so never mutate a certificate. */
 export function isCertified(
@@ -62,30 +62,30 @@ export function isCertified(
   set: GuardianSet,
 ): boolean {
   if (set.epoch !== certificate.epoch) return false;
-  const known = getOrCompute(answers, verify, () => new WeakMap());
-  const bySet = getOrCompute(known, certificate, () => new Map());
-  const key = `${network} ${newSetText(set)}`;
-  return getOrCompute(bySet, key, () => isVoted(network, verify, certificate, set));
+  const cache = getOrCompute(certifiedCache, verify, () => new WeakMap());
+  const bySet = getOrCompute(cache, certificate, () => new Map());
+  const key = `${network} ${computeSetText(set)}`;
+  return getOrCompute(bySet, key, () => hasQuorumVotes(network, verify, certificate, set));
 }
 
-/** Cache of `digestShown` by cluster id. In a simulation, all members of one process compute the same digests. */
+/** Cache of `certifiedDigest` by cluster id. In a simulation, all members of one process compute the same digests. */
 const digests = new WeakMap<Certificate, Map<NetworkId, Digest>>();
 
 /** The digest of the cell that a certificate shows. */
-export function digestShown(network: NetworkId, certificate: Certificate): Digest {
+export function certifiedDigest(network: NetworkId, certificate: Certificate): Digest {
   const { owner, epoch, head } = certificate;
-  const known = getOrCompute(digests, certificate, () => new Map());
-  return getOrCompute(known, network, () => digestOfHead(network, owner, epoch, head));
+  const cache = getOrCompute(digests, certificate, () => new Map());
+  return getOrCompute(cache, network, () => digestOfHead(network, owner, epoch, head));
 }
 
-function isVoted(
+function hasQuorumVotes(
   network: NetworkId,
   verify: Verify,
   certificate: Certificate,
   set: GuardianSet,
 ): boolean {
   const { owner, ballot, votes } = certificate;
-  const digest = digestShown(network, certificate);
+  const digest = certifiedDigest(network, certificate);
   return isDecided(
     (signer, statement, signature) => verify(signer, statementBytes(network, statement), signature),
     { owner, set, ballot, digest },
@@ -101,12 +101,12 @@ export function vouchesFor(certificate: Certificate, body: RecordBody): boolean 
   const { head, path } = certificate;
   if (body.kind === 'take-back') return head.sealed;
   if (body.kind !== 'reclaim' || path === undefined) return false;
-  const known = getOrCompute(vouched, certificate, () => new WeakMap());
-  return getOrCompute(known, body, () => isOnPath(head.records, recordId(body), path));
+  const cache = getOrCompute(pathCheckCache, certificate, () => new WeakMap());
+  return getOrCompute(cache, body, () => isOnPath(head.records, recordId(body), path));
 }
 
 /** Cache of Merkle path checks, because a record that waits for its proof is checked repeatedly. */
-const vouched = new WeakMap<Certificate, WeakMap<RecordBody, boolean>>();
+const pathCheckCache = new WeakMap<Certificate, WeakMap<RecordBody, boolean>>();
 
 const hash = z.string().regex(/^[0-9a-f]{64}$/);
 const member = z.string().regex(/^[A-Za-z0-9._-]{1,128}$/);
@@ -185,8 +185,8 @@ function decodeAs<T>(expected: z.ZodType<T>, bytes: Uint8Array): Decoded<T> {
     );
   }
   try {
-    const plain: unknown = decode(bytes, { strict: true, rejectDuplicateMapKeys: true });
-    const parsed = expected.safeParse(plain);
+    const decoded: unknown = decode(bytes, { strict: true, rejectDuplicateMapKeys: true });
+    const parsed = expected.safeParse(decoded);
     if (parsed.success) return ok(parsed.data);
     return refuse('malformed-certificate', `not a certificate: ${parsed.error.issues[0]?.message}`);
   } catch (error) {

@@ -1,17 +1,17 @@
 import { describe, expect, it } from 'vitest';
-import { chosen, foundedOn, promiseStatement } from './choice.ts';
+import { promiseStatement, selectPromises, verifyBasis } from './choice.ts';
 import type { Body, Reading } from './messages.ts';
 import {
   deliverAnswer,
   deliverAnswers,
   Guardians,
-  opened,
+  newProposer,
   owner,
   type Reply,
   read,
   rulesOf,
   type State,
-  sent,
+  sentMessages,
   setOf,
   start,
   timeout,
@@ -55,7 +55,7 @@ describe('among the cells that promises report, a proposer', () => {
   ];
   const lone = reading('d', 'new', 3, 'd');
   const from = (requester: string, all: readonly Reading[], set = four): string | undefined =>
-    chosen({ owner, set, proposer: requester }, all)[0]?.accepted.digest;
+    selectPromises({ owner, set, proposer: requester }, all)[0]?.accepted.digest;
 
   it('picks the highest, even if only the guardian that proposed it reports it', () => {
     expect(from('a', [lone, a, b])).toBe('new');
@@ -96,7 +96,7 @@ describe('among the cells that promises report, a proposer', () => {
   it('discards no report if the owner signed two cells under one ballot', () => {
     const all = [reading(owner, 'v', 3), reading('a', 'w', 3), reading('b', 'new', 4), c];
     const asked = { owner, set: setOf(1, owner, 'a', 'b', 'c'), proposer: 'a' };
-    expect(chosen(asked, all)).toHaveLength(4);
+    expect(selectPromises(asked, all)).toHaveLength(4);
   });
 });
 
@@ -113,7 +113,12 @@ describe("a guardian's justification for its choice of cell", () => {
       return { guardian, accepted, signature };
     });
   const seeded = promises();
-  guardians.run(start({ ...opened(owner, 'n', four), highest: 20 }, write('v')), 'a', 'b', 'd');
+  guardians.run(
+    start({ ...newProposer(owner, 'n', four), highest: 20 }, write('v')),
+    'a',
+    'b',
+    'd',
+  );
   ballot.counter = 30;
   const [a, b, d] = promises() as [Reading, Reading, Reading];
   const nonMember = { ...a, guardian: { member: 'e', store: 'se' } };
@@ -126,7 +131,7 @@ describe("a guardian's justification for its choice of cell", () => {
     signature: rulesOf('d').sign(promiseStatement(owner, 1, ballot, made)),
   };
   const believes = (readings: readonly Reading[], digest = a.accepted.digest, at = ballot) =>
-    foundedOn(rulesOf('c'), { owner, set: four }, at, digest, { kind: 'promises', readings }) !==
+    verifyBasis(rulesOf('c'), { owner, set: four }, at, digest, { kind: 'promises', readings }) !==
     undefined;
 
   it('is accepted with the promises of a quorum, also for the seeded cell', () => {
@@ -156,10 +161,10 @@ describe('a cell that a guardian has forged', () => {
     const guardians = new Guardians(four);
     for (const requester of [owner, 'a']) {
       const highest = requester === owner ? 20 : 30;
-      const step = start({ ...opened(requester, 'n', four), highest }, read);
+      const step = start({ ...newProposer(requester, 'n', four), highest }, read);
       const [a, b, c, d] = guardians.replies(step, 'a', 'b', 'c', 'd') as readonly Reply[];
       const waiting = deliverAnswers(step, [forged(d as Reply), a as Reply, b as Reply]);
-      expect([waiting.outcome, sent(waiting)]).toEqual([undefined, []]);
+      expect([waiting.outcome, sentMessages(waiting)]).toEqual([undefined, []]);
       expect(value(deliverAnswer(waiting.state, c as Reply))).toBe('');
     }
   });
@@ -167,9 +172,9 @@ describe('a cell that a guardian has forged', () => {
   // `d` reuses the justification of an earlier write that it decided.
   it('is not adopted with the justification of another write', () => {
     const guardians = new Guardians(four);
-    const step = start({ ...opened('d', 'n', four), highest: 5 }, write('v'));
+    const step = start({ ...newProposer('d', 'n', four), highest: 5 }, write('v'));
     expect(value(guardians.run(step, 'a', 'b', 'd'))).toBe('v');
-    const later = start({ ...opened(owner, 'n', four), highest: 20 }, read);
+    const later = start({ ...newProposer(owner, 'n', four), highest: 20 }, read);
     const [reply] = guardians.replies(later, 'd') as [Reply];
     const [lie] = [forged(reply)];
     if (reply.type !== 'promise' || lie?.type !== 'promise') throw new Error('no promise');
@@ -194,7 +199,7 @@ it.each<Body<string, string>>([
   { kind: 'step', parent: '1.0..', step: { changes: ['z'], mark: '' } },
 ])('a Byzantine guardian cannot restore a stale value with a proposal of kind $kind', (body) => {
   const guardians = new Guardians(four);
-  const own = guardians.run(start(opened(owner, 'n', four), write('v')), 'a', 'b', 'd');
+  const own = guardians.run(start(newProposer(owner, 'n', four), write('v')), 'a', 'b', 'd');
   expect(own.outcome?.kind).toBe('decided');
   const ballot = { counter: 9, proposer: 'd', bootNonce: 'm' };
   const digest = body.kind === 'keep' ? '1.0..' : '1.1.z.';
@@ -202,7 +207,7 @@ it.each<Body<string, string>>([
   const signature = rulesOf('d').sign({ kind: 'proposal', ...about });
   const answer = guardians.answer('d', 'c', { type: 'accept', ...about, signature, body });
   expect(answer).toMatchObject({ type: 'refused', because: 'invalid' });
-  const reader = start({ ...opened('a', 'r', four), highest: 20 }, read);
+  const reader = start({ ...newProposer('a', 'r', four), highest: 20 }, read);
   expect(value(guardians.run(reader, 'a', 'b', 'c', 'd'))).toBe('v');
 });
 
@@ -210,9 +215,9 @@ describe("a guardian that lacks the parent cell of another guardian's write", ()
   /** `d` has read, and writes; `c` missed a write of the owner before. */
   function missed(): readonly [State, Guardians] {
     const guardians = new Guardians(four);
-    const own = guardians.run(start(opened(owner, 'n', four), write('v')), 'a', 'b', 'd');
+    const own = guardians.run(start(newProposer(owner, 'n', four), write('v')), 'a', 'b', 'd');
     expect(own.outcome?.kind).toBe('decided');
-    const other = { ...opened('d', 'm', four), highest: 9 };
+    const other = { ...newProposer('d', 'm', four), highest: 9 };
     return [guardians.run(start(other, read), 'a', 'b', 'd').state, guardians];
   }
 
@@ -245,9 +250,9 @@ describe("a guardian that lacks the parent cell of another guardian's write", ()
 
 it('a proposer that alone reports its own write waits for a late guardian, because another may be rolled back', () => {
   const guardians = new Guardians(four);
-  const written = guardians.run(start(opened('a', 'n', four), write('v')), 'a', 'b', 'c');
+  const written = guardians.run(start(newProposer('a', 'n', four), write('v')), 'a', 'b', 'c');
   expect(value(written)).toBe('v');
-  const reading = start({ ...opened('a', 'restarted', four), highest: 20 }, read);
+  const reading = start({ ...newProposer('a', 'restarted', four), highest: 20 }, read);
   const rolledBack = new Guardians(four).replies(reading, 'c');
   let step = deliverAnswers(reading, [...guardians.replies(reading, 'a', 'd'), ...rolledBack]);
   for (let round = 0; round < 3; round += 1) step = timeout(step.state);

@@ -7,7 +7,7 @@
  *    more of the other guardians report wins. If either may have been decided, the proposer waits for more promises.
  * 2. A guardian's own earlier proposal counts only if another guardian reports it or a later one, because the proposer
  *    forwards its own promise without the justification. What it can prove with votes or earlier promises still counts
- *    (`isLater`, `isShownLater`).
+ *    (`hasHigherBallot`, `prefersEarlierRound`).
  *
  * Both rules need any two quorums to share two guardians, as in sets of four or six. In a set of three, a Byzantine
  * guardian and one other form a quorum.
@@ -33,34 +33,37 @@ export interface PrepareContext {
  * Selects the promises that the proposer may rely on. The first reports the cell from which the proposer must continue.
  * Returns an empty list if more promises are needed.
  */
-export function chosen<R extends Reading>(
+export function selectPromises<R extends Reading>(
   context: PrepareContext,
-  all: readonly R[],
+  promises: readonly R[],
 ): readonly R[] {
   const { owner, set } = context;
-  const equivocations = all.filter(({ accepted }) => isContradicted(owner, accepted, all));
+  const equivocations = promises.filter(({ accepted }) =>
+    isContradicted(owner, accepted, promises),
+  );
   const isByzantine = (member: MemberId): boolean =>
     equivocations.some(({ accepted }) => accepted.ballot.proposer === member);
-  const trusted = all.filter(({ guardian }) => !isByzantine(guardian.member));
+  const trusted = promises.filter(({ guardian }) => !isByzantine(guardian.member));
   if (trusted.length < quorumOf(set)) return [];
-  const shownBy = ({ accepted }: R): number =>
+  const countReports = ({ accepted }: R): number =>
     trusted.filter((each) => isSameCell(each.accepted, accepted)).length;
-  const counted = trusted
-    .filter((each) => !isOwn(context, each, trusted))
+  const usable = trusted
+    .filter((each) => !isOnlySelfReported(context, each, trusted))
     .toSorted(
-      (a, b) => compareBallots(b.accepted.ballot, a.accepted.ballot) || shownBy(b) - shownBy(a),
+      (a, b) =>
+        compareBallots(b.accepted.ballot, a.accepted.ballot) || countReports(b) - countReports(a),
     );
-  const [top] = counted;
-  const other = counted.find(
+  const [highest] = usable;
+  const other = usable.find(
     ({ accepted }) =>
-      top &&
-      sameBallot(accepted.ballot, top.accepted.ballot) &&
-      !isSameCell(accepted, top.accepted),
+      highest &&
+      sameBallot(accepted.ballot, highest.accepted.ballot) &&
+      !isSameCell(accepted, highest.accepted),
   );
   // Wait for more promises if another cell under the same ballot may have been decided. Its Byzantine proposer and the
   // guardians that have not answered may have voted for it.
   const missingCount = set.members.length - trusted.length;
-  return other !== undefined && shownBy(other) + missingCount >= quorumOf(set) ? [] : counted;
+  return other !== undefined && countReports(other) + missingCount >= quorumOf(set) ? [] : usable;
 }
 
 function isSameCell(one: Proposal, other: Proposal): boolean {
@@ -71,15 +74,16 @@ function isSameCell(one: Proposal, other: Proposal): boolean {
  * True if the promise reports a cell that `proposer`, the current proposer, itself proposed in another member's register,
  * and no other guardian reports that ballot or a later one. Always false if two quorums may share only one guardian.
  */
-export function isOwn(
+export function isOnlySelfReported(
   { owner, set, proposer }: PrepareContext,
   { accepted: { ballot } }: Reading,
-  all: readonly Reading[],
+  promises: readonly Reading[],
 ): boolean {
-  const areShared = 2 * quorumOf(set) - set.members.length > 1;
-  if (!areShared || proposer === owner || ballot.proposer !== proposer) return false;
-  return !all.some(
-    (each) => each.guardian.member !== proposer && compareBallots(lastOf(each), ballot) >= 0,
+  const quorumsShareTwo = 2 * quorumOf(set) - set.members.length > 1;
+  if (!quorumsShareTwo || proposer === owner || ballot.proposer !== proposer) return false;
+  return !promises.some(
+    (each) =>
+      each.guardian.member !== proposer && compareBallots(evidencedBallot(each), ballot) >= 0,
   );
 }
 
@@ -88,17 +92,17 @@ export function isOwn(
  * guardian proposed that cell itself, returns the ballot of the cell on which it based the proposal. Such a proposal
  * may exist only in the guardian's own store, and says nothing about other proposals between the two ballots.
  */
-function lastOf({ guardian, accepted: { ballot, from } }: Reading): Ballot {
+function evidencedBallot({ guardian, accepted: { ballot, from } }: Reading): Ballot {
   return ballot.proposer === guardian.member && from !== undefined ? from : ballot;
 }
 
 function isContradicted(
   owner: MemberId,
   { ballot, digest }: Reading['accepted'],
-  all: readonly Reading[],
+  promises: readonly Reading[],
 ): boolean {
   if (ballot.proposer === owner) return false;
-  return all.some(
+  return promises.some(
     ({ accepted }) => sameBallot(accepted.ballot, ballot) && accepted.digest !== digest,
   );
 }
@@ -107,7 +111,7 @@ function isContradicted(
  * Verifies that `basis` entitles the proposer of `ballot` to continue from the cell of `digest`. Returns the ballot
  * under which that cell was proposed, or undefined if the check fails.
  */
-export function foundedOn<V, C>(
+export function verifyBasis<V, C>(
   rules: Rules<V, C>,
   { owner, set }: Pick<PrepareContext, 'owner' | 'set'>,
   ballot: Ballot,
@@ -116,26 +120,26 @@ export function foundedOn<V, C>(
 ): Ballot | undefined {
   if (basis === undefined) return undefined;
   if (basis.kind === 'votes') {
-    const before = { ...ballot, counter: ballot.counter - 1 };
-    const claim = { owner, set, ballot: before, digest };
-    return isDecided(rules.verify, claim, basis.votes) ? before : undefined;
+    const previousBallot = { ...ballot, counter: ballot.counter - 1 };
+    const claim = { owner, set, ballot: previousBallot, digest };
+    return isDecided(rules.verify, claim, basis.votes) ? previousBallot : undefined;
   }
   const context = { owner, set, proposer: ballot.proposer };
-  const top = topOf(rules, context, ballot, basis.readings);
-  if (top === undefined) return undefined;
+  const highest = highestPromise(rules, context, ballot, basis.readings);
+  if (highest === undefined) return undefined;
   const { proven, shown } = basis;
-  if (isLater(proven, top)) {
+  if (hasHigherBallot(proven, highest)) {
     const isProven = isDecided(rules.verify, { owner, set, ...proven }, proven.votes);
     return isProven && proven.digest === digest ? proven.ballot : undefined;
   }
-  const last = isShownLater(set, shown, basis.readings, top)
-    ? topOf(rules, context, shown.ballot, shown.readings)
-    : top;
+  const last = prefersEarlierRound(set, shown, basis.readings, highest)
+    ? highestPromise(rules, context, shown.ballot, shown.readings)
+    : highest;
   return last?.accepted.digest === digest ? last.accepted.ballot : undefined;
 }
 
 /** Verifies promises for `ballot`, and returns the one to continue from. Undefined if they are too few or invalid. */
-function topOf<V, C>(
+function highestPromise<V, C>(
   rules: Rules<V, C>,
   context: PrepareContext,
   ballot: Ballot,
@@ -143,8 +147,8 @@ function topOf<V, C>(
 ): Reading | undefined {
   const { owner, set, proposer } = context;
   const { epoch } = set;
-  const readings = distinct(promises);
-  const areSigned = readings.every((each) => {
+  const signedPromises = onePerGuardian(promises);
+  const areSigned = signedPromises.every((each) => {
     const { guardian, accepted, signature } = each;
     const { ballot: at, digest } = accepted;
     const proposal = { kind: 'proposal', owner, epoch, ballot: at, digest } as const;
@@ -155,24 +159,26 @@ function topOf<V, C>(
       (sameBallot(at, seedBallot) || rules.verify(at.proposer, proposal, accepted.signature))
     );
   });
-  return areSigned && ballot.proposer === proposer ? chosen(context, readings)[0] : undefined;
+  return areSigned && ballot.proposer === proposer
+    ? selectPromises(context, signedPromises)[0]
+    : undefined;
 }
 
-function distinct(readings: readonly Reading[]): readonly Reading[] {
-  return [...new Map(readings.map((each) => [guardianKey(each.guardian), each])).values()];
+function onePerGuardian(signedPromises: readonly Reading[]): readonly Reading[] {
+  return [...new Map(signedPromises.map((each) => [guardianKey(each.guardian), each])).values()];
 }
 
 /**
- * True if `proven` has a higher ballot than the highest cell that the promises report (`top`).
+ * True if `proven` has a higher ballot than the highest cell that the promises report (`highest`).
  *
  * Example: a guardian sees its proposal decided. Then a second guardian is rolled back, and a third is unreachable. No
  * other guardian reports the cell, but its votes still prove the decision.
  */
-export function isLater<P extends Pick<Proof, 'ballot'>>(
+export function hasHigherBallot<P extends Pick<Proof, 'ballot'>>(
   proven: P | undefined,
-  top: Reading,
+  highest: Reading,
 ): proven is P {
-  return proven !== undefined && compareBallots(proven.ballot, top.accepted.ballot) > 0;
+  return proven !== undefined && compareBallots(proven.ballot, highest.accepted.ballot) > 0;
 }
 
 /**
@@ -183,13 +189,15 @@ export function isLater<P extends Pick<Proof, 'ballot'>>(
  * guardian that reported the cell is rolled back, and a third is unreachable. If all guardians answer, one of them
  * reports the cell, so the earlier round is not needed.
  */
-export function isShownLater<S extends Shown>(
+export function prefersEarlierRound<S extends Shown>(
   set: GuardianSet,
   shown: S | undefined,
-  readings: readonly Reading[],
-  top: Reading,
+  signedPromises: readonly Reading[],
+  highest: Reading,
 ): shown is S {
-  return isLater(shown, top) && distinct(readings).length < set.members.length;
+  return (
+    hasHigherBallot(shown, highest) && onePerGuardian(signedPromises).length < set.members.length
+  );
 }
 
 /** Builds the statement that a guardian signs when it promises a ballot. */
@@ -200,6 +208,6 @@ export function promiseStatement(
   { guardian, accepted }: Pick<Reading, 'guardian' | 'accepted'>,
 ): Statement {
   const { digest, from } = accepted;
-  const about = { owner, epoch, ballot, digest, guardian, accepted: accepted.ballot };
-  return { kind: 'promise', ...about, ...(from === undefined ? {} : { from }) };
+  const fields = { owner, epoch, ballot, digest, guardian, accepted: accepted.ballot };
+  return { kind: 'promise', ...fields, ...(from === undefined ? {} : { from }) };
 }

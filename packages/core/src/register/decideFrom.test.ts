@@ -1,16 +1,16 @@
 // The numbered cases of decideFrom.ts: what follows from the highest cell that a quorum of promises showed.
 import { describe, expect, it } from 'vitest';
-import { contradiction, decideFrom } from './decideFrom.ts';
+import { decideFrom, findEquivocation } from './decideFrom.ts';
 import type { Cell, Goal } from './index.ts';
 import {
-  opened,
+  newProposer,
   owner,
   read,
   rulesOf,
   type Step,
-  sent,
+  sentMessages,
   setOf,
-  three,
+  threeGuardians,
   write,
 } from './testGuardians.ts';
 
@@ -33,7 +33,7 @@ function found(goal: Goal<string>, cell = base, { holders = 3, member = owner } 
       ? { ballot: before, digest, signature }
       : { ballot: { ...before, counter: 0 }, digest: 'older', signature },
   );
-  return decideFrom(rulesOf(member), { ...opened(member), goal }, now, top, reports);
+  return decideFrom(rulesOf(member), { ...newProposer(member), goal }, now, top, reports);
 }
 
 /** Describes the requests of a step and their kind of body, or its outcome. */
@@ -43,7 +43,7 @@ function told(step: Step): string {
   const body = first?.type === 'accept' ? ` ${first.body.kind}` : '';
   const { phase } = step.state;
   const verdict = phase.kind === 'accepting' ? `, then ${phase.verdict}` : '';
-  return `${sent(step).join(', ')}${body}${verdict}`;
+  return `${sentMessages(step).join(', ')}${body}${verdict}`;
 }
 
 const all = (what: string): string => `a ${what}, b ${what}, c ${what}`;
@@ -87,7 +87,11 @@ describe('case 3: a change of guardians', () => {
   });
 
   it.each<[string, Goal<string>, string]>([
-    ['to the requested guardians', { kind: 'move', next: { ...three, epoch: 1 } }, 'decided'],
+    [
+      'to the requested guardians',
+      { kind: 'move', next: { ...threeGuardians, epoch: 1 } },
+      'decided',
+    ],
     ['to other guardians', { kind: 'move', next: setOf(1, 'x', 'y', 'z') }, 'conflict'],
   ])('proposes nothing if the register has already moved %s', (_to, goal, expected) => {
     expect(told(found(goal))).toBe(expected);
@@ -173,13 +177,16 @@ describe('two cells under one ballot', () => {
 
   it('prove an equivocation by the owner, unless a higher ballot is reported', () => {
     const reports = [report(now, 'one'), report(now, 'two')];
-    expect(contradiction(owner, reports)).toMatchObject({ ballot: now, digests: ['one', 'two'] });
+    expect(findEquivocation(owner, reports)).toMatchObject({
+      ballot: now,
+      digests: ['one', 'two'],
+    });
     const higher = report({ ...now, counter: 6 }, 'three');
-    expect(contradiction(owner, [...reports, higher])).toBeUndefined();
+    expect(findEquivocation(owner, [...reports, higher])).toBeUndefined();
   });
 
   it('prove nothing against the owner where another member signed them', () => {
     const ballot = { ...now, proposer: 'a' };
-    expect(contradiction(owner, [report(ballot, 'one'), report(ballot, 'two')])).toBeUndefined();
+    expect(findEquivocation(owner, [report(ballot, 'one'), report(ballot, 'two')])).toBeUndefined();
   });
 });

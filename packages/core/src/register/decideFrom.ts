@@ -18,14 +18,14 @@ import type { Rules } from './cell.ts';
 import type { Equivocation, Proposal } from './messages.ts';
 import type { DecidedCell, Goal, ProposerState, ProposerStep, Verdict } from './proposerState.ts';
 import { quorumOf, sameSet } from './quorum.ts';
-import { advance, finish, repropose, sendRequests } from './rounds.ts';
+import { finishGoal, proposeStep, repropose, sendRequests } from './rounds.ts';
 import type { Ballot } from './types.ts';
 
 type WriteGoal<C> = Extract<Goal<C>, { kind: 'write' }>;
-type MoveGoal = Extract<Goal<never>, { kind: 'move' }>;
+type ReconfigureGoal = Extract<Goal<never>, { kind: 'move' }>;
 
 /** Proof that the owner signed two cells under the highest reported ballot, or undefined if it did not. */
-export function contradiction(
+export function findEquivocation(
   owner: MemberId,
   reports: readonly Proposal[],
 ): Equivocation | undefined {
@@ -37,44 +37,52 @@ export function contradiction(
   return { ballot, digests: [digest, other.digest], signatures: [signature, other.signature] };
 }
 
-/** Continues after a quorum has promised `ballot`. `top` is the highest accepted cell in the promises. */
+/** Continues after a quorum has promised `ballot`. `highest` is the highest accepted cell in the promises. */
 export function decideFrom<V, C>(
   rules: Rules<V, C>,
   state: ProposerState<V, C>,
   ballot: Ballot,
-  top: DecidedCell<V>,
+  highest: DecidedCell<V>,
   reports: readonly Proposal[],
 ): ProposerStep<V, C> {
   const { goal } = state;
   if (goal === undefined) throw new Error('register: promises without a goal');
-  const isTop = ({ ballot: at, digest }: Proposal): boolean =>
-    sameBallot(at, top.ballot) && digest === top.digest;
-  const same = reports.filter(isTop).length;
-  const isSure = same >= quorumOf(state.set);
-  const made = (verdict: Verdict): ProposerStep<V, C> => {
-    if (!isSure || (goal.kind === 'read' && goal.proof))
-      return repropose(rules, state, { ...top, ballot }, verdict);
-    return finish({ ...state, standing: ballot, current: top }, { kind: verdict, value: top });
+  const isHighest = ({ ballot: at, digest }: Proposal): boolean =>
+    sameBallot(at, highest.ballot) && digest === highest.digest;
+  const matchCount = reports.filter(isHighest).length;
+  const hasQuorum = matchCount >= quorumOf(state.set);
+  const conclude = (verdict: Verdict): ProposerStep<V, C> => {
+    if (!hasQuorum || (goal.kind === 'read' && goal.proof))
+      return repropose(rules, state, { ...highest, ballot }, verdict);
+    return finishGoal(
+      { ...state, standing: ballot, current: highest },
+      { kind: verdict, value: highest },
+    );
   };
-  if (top.cell.next !== undefined) return repropose(rules, state, { ...top, ballot }, 'decided');
+  if (highest.cell.next !== undefined)
+    return repropose(rules, state, { ...highest, ballot }, 'decided');
   switch (goal.kind) {
     case 'read':
-      return made('decided');
+      return conclude('decided');
     case 'move':
-      if (!isNext(state, goal)) {
-        return made(sameSet(state.set, goal.next) ? 'decided' : 'conflict');
+      if (!isNextEpoch(state, goal)) {
+        return conclude(sameSet(state.set, goal.next) ? 'decided' : 'conflict');
       }
       if (!goal.ready)
         return sendRequests(rules, {
           ...state,
           phase: { kind: 'enlisting', next: goal.next, ready: [] },
         });
-      return advance(rules, state, ballot, top, stopStep(top, goal)) ?? made('conflict');
-    case 'write': {
-      const found = recognise(state, goal, top);
-      if (found !== 'base') return made(found);
       return (
-        advance(rules, state, ballot, top, writeStep(state, goal, ballot, top)) ?? made('conflict')
+        proposeStep(rules, state, ballot, highest, reconfigurationStep(highest, goal)) ??
+        conclude('conflict')
+      );
+    case 'write': {
+      const status = classifyWrite(state, goal, highest);
+      if (status !== 'base') return conclude(status);
+      return (
+        proposeStep(rules, state, ballot, highest, writeStep(state, goal, ballot, highest)) ??
+        conclude('conflict')
       );
     }
   }
@@ -84,21 +92,24 @@ export function decideFrom<V, C>(
  * Proposes under the ballot that a quorum has already promised, which saves the prepare round. Returns undefined if the
  * goal yields no proposal on `current`. The caller must then prepare, because `current` may be stale.
  */
-export function decideFromStanding<V, C>(
+export function proposeWithoutPrepare<V, C>(
   rules: Rules<V, C>,
   state: ProposerState<V, C>,
 ): ProposerStep<V, C> | undefined {
   const { goal, standing, current } = state;
   if (standing === undefined || current === undefined) return undefined;
-  if (goal?.kind === 'move' && goal.ready && isNext(state, goal)) {
-    return advance(rules, state, standing, current, stopStep(current, goal));
+  if (goal?.kind === 'move' && goal.ready && isNextEpoch(state, goal)) {
+    return proposeStep(rules, state, standing, current, reconfigurationStep(current, goal));
   }
-  if (goal?.kind !== 'write' || recognise(state, goal, current) !== 'base') return undefined;
-  return advance(rules, state, standing, current, writeStep(state, goal, standing, current));
+  if (goal?.kind !== 'write' || classifyWrite(state, goal, current) !== 'base') return undefined;
+  return proposeStep(rules, state, standing, current, writeStep(state, goal, standing, current));
 }
 
 /** True if the new guardians are for the epoch that directly follows the proposer's current one. */
-export function isNext<V, C>({ set }: ProposerState<V, C>, { next }: MoveGoal): boolean {
+export function isNextEpoch<V, C>(
+  { set }: ProposerState<V, C>,
+  { next }: ReconfigureGoal,
+): boolean {
   return next.epoch === set.epoch + 1;
 }
 
@@ -106,7 +117,7 @@ export function isNext<V, C>({ set }: ProposerState<V, C>, { next }: MoveGoal): 
  * Compares a pending write with the cell that the proposer has read. Returns `base` if the write can be proposed on top
  * of that cell, and otherwise the write's outcome.
  */
-function recognise<V, C>(
+function classifyWrite<V, C>(
   { owner, member }: ProposerState<V, C>,
   { base, sent }: WriteGoal<C>,
   { cell, digest }: DecidedCell<V>,
@@ -119,9 +130,9 @@ function recognise<V, C>(
   return base === undefined || base === digest ? 'base' : 'conflict';
 }
 
-function stopStep<V, C>(
+function reconfigurationStep<V, C>(
   { cell }: DecidedCell<V>,
-  { next }: MoveGoal,
+  { next }: ReconfigureGoal,
 ): { readonly changes: readonly C[]; readonly mark: string; readonly next: typeof next } {
   return { changes: [], mark: cell.mark, next };
 }

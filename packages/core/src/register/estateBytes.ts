@@ -13,20 +13,20 @@ const arrayType = 0x80;
 const mapType = 0xa0;
 
 /** Cache of encoded holdings, outbox entries and guardian sets, which are immutable. */
-const known = new WeakMap<object, Uint8Array>();
+const encodingCache = new WeakMap<object, Uint8Array>();
 const keyBytes = memoized(32, (key) => encode(key));
 
 /** The CBOR encoding of `['hedgerow/estate/1', estate]`. */
 export function estateBytes(estate: Estate): Uint8Array {
   const keys = Object.keys(estate).sort(compareKeys) as (keyof Estate)[];
-  const parts = [headOf(arrayType, 2), estateTag, headOf(mapType, keys.length)];
+  const parts = [cborHeader(arrayType, 2), estateTag, cborHeader(mapType, keys.length)];
   for (const key of keys) {
     parts.push(keyBytes(key));
     if (key === 'holdings' || key === 'outbox') addList(parts, estate[key]);
     else if (key === 'guardians') parts.push(partBytes(estate.guardians));
     else parts.push(encode(estate[key]));
   }
-  return joined(parts);
+  return concatAll(parts);
 }
 
 /**
@@ -38,23 +38,23 @@ function compareKeys(one: string, other: string): number {
 }
 
 function addList(parts: Uint8Array[], items: readonly object[]): void {
-  parts.push(headOf(arrayType, items.length));
+  parts.push(cborHeader(arrayType, items.length));
   for (const item of items) parts.push(partBytes(item));
 }
 
 function partBytes(part: object): Uint8Array {
-  return getOrCompute(known, part, (each) => encode(each));
+  return getOrCompute(encodingCache, part, (each) => encode(each));
 }
 
 /** The CBOR header of an array or map: the encoding of the integer `count`, with the major type replaced. */
-function headOf(type: number, count: number): Uint8Array {
+function cborHeader(type: number, count: number): Uint8Array {
   const head = encode(count);
   head[0] = type | (head[0] as number);
   return head;
 }
 
 /** Concatenates the parts. Takes an array, because their number can exceed the limit on a call's arguments. */
-function joined(parts: readonly Uint8Array[]): Uint8Array {
+function concatAll(parts: readonly Uint8Array[]): Uint8Array {
   const whole = new Uint8Array(parts.reduce((sum, { length }) => sum + length, 0));
   let at = 0;
   for (const part of parts) {

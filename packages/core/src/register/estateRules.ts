@@ -42,7 +42,7 @@ export interface Head {
  * Ids of the reclaim records in the outbox. Their previous owner did not sign them, so the guardians' votes prove them.
  */
 export function vouchedRecords(estate: Estate): readonly RecordId[] {
-  return getOrCompute(vouched, estate.outbox, (outbox) =>
+  return getOrCompute(reclaimIdCache, estate.outbox, (outbox) =>
     outbox
       .filter(({ record }) => record.body.kind === 'reclaim')
       .map(({ record }) => recordId(record.body)),
@@ -50,18 +50,18 @@ export function vouchedRecords(estate: Estate): readonly RecordId[] {
 }
 
 /** Caches `vouchedRecords` by outbox. Reusing the same list lets `merklePath` build its tree only once. */
-const vouched = new WeakMap<Estate['outbox'], readonly RecordId[]>();
+const reclaimIdCache = new WeakMap<Estate['outbox'], readonly RecordId[]>();
 
 /** Cache of each estate's hashes and encoded length. Estates are immutable, and their digests are needed repeatedly. */
-const named = new WeakMap<Estate, Named>();
+const summaryCache = new WeakMap<Estate, EstateSummary>();
 
-interface Named {
+interface EstateSummary {
   readonly hashes: Pick<Head, 'estate' | 'records'>;
   readonly length: number;
 }
 
-function nameOf(value: Estate): Named {
-  return getOrCompute(named, value, () => {
+function summarizeEstate(value: Estate): EstateSummary {
+  return getOrCompute(summaryCache, value, () => {
     const bytes = estateBytes(value);
     const hashes = { estate: sha256Hex(bytes), records: merkleRoot(vouchedRecords(value)) };
     return { hashes, length: bytes.length };
@@ -73,7 +73,7 @@ export function headOf({ version, mark, value, next }: Cell<Estate>): Head {
   const head = {
     version,
     mark,
-    ...nameOf(value).hashes,
+    ...summarizeEstate(value).hashes,
     sealed: value.sealed === true,
   };
   return next === undefined ? head : { ...head, next };
@@ -86,27 +86,29 @@ export function digestOfHead(
   epoch: number,
   { version, mark, estate, records, sealed, next }: Head,
 ): Digest {
-  const then = next === undefined ? null : [next.epoch, next.members.map(guardianKey).sort()];
+  const nextFields = next === undefined ? null : [next.epoch, next.members.map(guardianKey).sort()];
   return sha256Hex(
-    encode([cellTag, network, owner, epoch, version, mark, estate, records, sealed, then]),
+    encode([cellTag, network, owner, epoch, version, mark, estate, records, sealed, nextFields]),
   );
 }
 
 /** The bytes that a proposer or a guardian signs. */
 export function statementBytes(network: NetworkId, statement: Statement): Uint8Array {
   const { kind, owner, epoch, ballot, digest, guardian, accepted, from } = statement;
-  const who = guardian === undefined ? null : [guardian.member, guardian.store];
-  const head = [kind, network, owner, epoch, ...partsOf(ballot), digest, who];
-  const before = [accepted, from].flatMap((each) => (each === undefined ? [] : [partsOf(each)]));
-  return concat(statementTag, encode([...head, ...before]));
+  const guardianFields = guardian === undefined ? null : [guardian.member, guardian.store];
+  const head = [kind, network, owner, epoch, ...ballotFields(ballot), digest, guardianFields];
+  const earlierBallots = [accepted, from].flatMap((each) =>
+    each === undefined ? [] : [ballotFields(each)],
+  );
+  return concat(statementTag, encode([...head, ...earlierBallots]));
 }
 
-function partsOf({ counter, proposer, bootNonce }: Ballot): readonly (number | string)[] {
+function ballotFields({ counter, proposer, bootNonce }: Ballot): readonly (number | string)[] {
   return [counter, proposer, bootNonce];
 }
 
 /** The changes that guardians may propose for an owner that is silent or has departed. */
-const forGuardians: readonly Change['kind'][] = [
+const guardianChangeKinds: readonly Change['kind'][] = [
   'reclaim',
   'seal',
   'acknowledged',
@@ -125,9 +127,9 @@ export function estateRules(
       const changed = applyChange(estate, change);
       return changed.ok ? changed.value : undefined;
     },
-    isForGuardians: ({ kind }) => forGuardians.includes(kind),
+    isForGuardians: ({ kind }) => guardianChangeKinds.includes(kind),
     move: (estate, guardians) => ({ ...estate, guardians }),
-    isTooLarge: (value) => nameOf(value).length > maxEstateBytes,
+    isTooLarge: (value) => summarizeEstate(value).length > maxEstateBytes,
     digest: (owner, epoch, cell) => digestOfHead(network, owner, epoch, headOf(cell)),
     sign: (statement) => signer.sign(statementBytes(network, statement)),
     verify: (member, statement, signature) =>

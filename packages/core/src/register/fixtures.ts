@@ -9,7 +9,7 @@ import { digestOfHead, type Head, statementBytes } from './estateRules.ts';
 import { merklePath, merkleRoot } from './merkle.ts';
 
 /** The content of a test certificate. */
-export interface Shown {
+export interface CertificateSpec {
   readonly network: NetworkId;
   readonly owner: MemberId;
   /** The register's guardians in this epoch. */
@@ -30,23 +30,23 @@ export function setOf(epoch: number, ...members: readonly MemberId[]): GuardianS
 }
 
 /** The certificate with these votes. */
-export function certificateOf(shown: Shown): Certificate {
-  const { network, owner, set, voters = set.members, next, sealed = false, record } = shown;
+export function certificateOf(spec: CertificateSpec): Certificate {
+  const { network, owner, set, voters = set.members, next, sealed = false, record } = spec;
   const { epoch } = set;
   const records = record === undefined ? [] : [record];
-  const bare = {
+  const headFields = {
     version: epoch,
     mark: '',
     estate: '0'.repeat(64),
     records: merkleRoot(records),
     sealed,
   };
-  const head: Head = next === undefined ? bare : { ...bare, next };
+  const head: Head = next === undefined ? headFields : { ...headFields, next };
   const ballot = { counter: 1, proposer: owner, bootNonce: 'n' };
   const digest = digestOfHead(network, owner, epoch, head);
   const votes = voters.map((guardian) => {
     const statement = { kind: 'vote' as const, owner, epoch, ballot, digest, guardian };
-    const signature = (shown.signerOf ?? fakeSigner)(guardian.member).sign(
+    const signature = (spec.signerOf ?? fakeSigner)(guardian.member).sign(
       statementBytes(network, statement),
     );
     return { guardian, signature };

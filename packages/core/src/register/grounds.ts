@@ -4,7 +4,7 @@
  */
 
 import { type Cell, type Rules, type Step, successor } from './cell.ts';
-import { foundedOn, type PrepareContext } from './choice.ts';
+import { type PrepareContext, verifyBasis } from './choice.ts';
 import type { Grounds } from './messages.ts';
 import type { Ballot } from './types.ts';
 
@@ -13,25 +13,25 @@ import type { Ballot } from './types.ts';
  * is based on, or undefined if the justification is invalid. If the guardian proposed an existing cell again unchanged,
  * pass that cell as `reproposed`.
  */
-export function grounded<V, C>(
+export function verifyJustification<V, C>(
   rules: Rules<V, C>,
   { owner, set }: Pick<PrepareContext, 'owner' | 'set'>,
   ballot: Ballot,
   { basis, made }: Grounds<V, C>,
   reproposed: Cell<V> | undefined,
 ): { readonly cell: Cell<V>; readonly from: Ballot } | undefined {
-  const start = made?.of ?? reproposed;
-  if (start === undefined) return undefined;
-  const digest = rules.digest(owner, set.epoch, start);
-  const from = foundedOn(rules, { owner, set }, ballot, digest, basis);
+  const baseCell = made?.of ?? reproposed;
+  if (baseCell === undefined) return undefined;
+  const digest = rules.digest(owner, set.epoch, baseCell);
+  const from = verifyBasis(rules, { owner, set }, ballot, digest, basis);
   if (from === undefined) return undefined;
-  if (made === undefined) return { cell: start, from };
-  if (!isForGuardians(rules, made.of, made.step)) return undefined;
+  if (made === undefined) return { cell: baseCell, from };
+  if (!mayGuardianPropose(rules, made.of, made.step)) return undefined;
   const cell = successor(rules, made.of, made.step);
   return cell && { cell, from };
 }
 
 /** True if a guardian may propose this step. It must keep the mark, by which the owner recognizes its own writes. */
-function isForGuardians<V, C>(rules: Rules<V, C>, cell: Cell<V>, step: Step<C>): boolean {
+function mayGuardianPropose<V, C>(rules: Rules<V, C>, cell: Cell<V>, step: Step<C>): boolean {
   return step.mark === cell.mark && step.changes.every(rules.isForGuardians);
 }

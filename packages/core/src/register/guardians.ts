@@ -23,16 +23,16 @@ export const manyZones = 3;
  * The size of the smallest set of guardians that survives a rolled-back disk or a Byzantine guardian: any two of its
  * quorums share two guardians.
  */
-export const smallSet = 4;
+export const smallSetSize = 4;
 
 /**
  * The size of a set of guardians that survives two simultaneous failures, as well as a rolled-back or Byzantine
  * guardian.
  */
-export const largeSet = 6;
+export const largeSetSize = 6;
 
-/** The cluster size from which every register has six guardians (`largeSet`). */
-export const largeSetFrom = 9;
+/** The cluster size from which every register has six guardians (`largeSetSize`). */
+export const minMembersForLargeSet = 9;
 
 /**
  * The guardians that `self` should have. `members` lists all current members, including `self`. By their number:
@@ -52,52 +52,57 @@ export function chooseGuardians(
   seed: string = self,
   inOffice: readonly Guardian[] = [],
 ): readonly Guardian[] {
-  if (members.length < 3) return named(members.filter(({ member }) => member === self));
-  if (members.length < 5) return named(members);
-  const drawn = ranked(
+  if (members.length < 3) return toGuardians(members.filter(({ member }) => member === self));
+  if (members.length < 5) return toGuardians(members);
+  const rankedOthers = rankByWeight(
     members.filter(({ member }) => member !== self),
     seed,
   );
-  const keeps = ({ member }: Candidate): boolean => inOffice.some((each) => each.member === member);
-  const others = [...drawn.filter(keeps), ...drawn.filter((each) => !keeps(each))];
-  const zoned = others.filter(({ zone }) => zone !== '');
+  const isIncumbent = ({ member }: Candidate): boolean =>
+    inOffice.some((each) => each.member === member);
+  const others = [
+    ...rankedOthers.filter(isIncumbent),
+    ...rankedOthers.filter((each) => !isIncumbent(each)),
+  ];
+  const candidatesWithZone = others.filter(({ zone }) => zone !== '');
   const isLarge =
-    members.length >= largeSetFrom || new Set(inOffice.map(guardianKey)).size >= largeSet;
-  const size = isLarge && others.length >= largeSet ? largeSet : smallSet;
-  return named(spreadOver(zoned) ?? fill([], others, size));
+    members.length >= minMembersForLargeSet ||
+    new Set(inOffice.map(guardianKey)).size >= largeSetSize;
+  const size = isLarge && others.length >= largeSetSize ? largeSetSize : smallSetSize;
+  return toGuardians(pickTwoPerZone(candidatesWithZone) ?? fillAcrossZones([], others, size));
 }
 
 /**
- * Adds candidates from `others` to `staying` until the set has `size` guardians, or none are left. Zones with the
+ * Adds candidates from `others` to `incumbents` until the set has `size` guardians, or none are left. Zones with the
  * fewest guardians come first, then the given order.
  */
 export function fillGuardians(
-  staying: readonly Candidate[],
+  incumbents: readonly Candidate[],
   others: readonly Candidate[],
   size: number,
 ): readonly Guardian[] {
-  return named(fill(staying, others, size));
+  return toGuardians(fillAcrossZones(incumbents, others, size));
 }
 
 /** Picks two candidates from each of the first three zones that have two. Undefined if fewer zones do. */
-function spreadOver(others: readonly Candidate[]): readonly Candidate[] | undefined {
+function pickTwoPerZone(others: readonly Candidate[]): readonly Candidate[] | undefined {
   const zones = new Map<string, Candidate[]>();
   for (const each of others) zones.set(each.zone, [...(zones.get(each.zone) ?? []), each]);
-  const large = [...zones.values()].filter((zone) => zone.length >= 2).slice(0, manyZones);
-  if (large.length < manyZones) return undefined;
-  return large.flatMap((zone) => zone.slice(0, 2));
+  const eligibleZones = [...zones.values()].filter((zone) => zone.length >= 2).slice(0, manyZones);
+  if (eligibleZones.length < manyZones) return undefined;
+  return eligibleZones.flatMap((zone) => zone.slice(0, 2));
 }
 
 /**
- * Adds candidates to `staying`, up to `size`. It allows one guardian per zone first, then two, and so on. A member
+ * Adds candidates to `incumbents`, up to `size`. It allows one guardian per zone first, then two, and so on. A member
  * without a zone counts as a zone of its own.
  */
-function fill(
-  staying: readonly Candidate[],
+function fillAcrossZones(
+  incumbents: readonly Candidate[],
   others: readonly Candidate[],
   size: number,
 ): readonly Candidate[] {
-  const picked = [...staying];
+  const picked = [...incumbents];
   for (let maxPerZone = 1; maxPerZone <= size; maxPerZone += 1) {
     for (const each of others) {
       if (picked.length >= size) return picked;
@@ -109,34 +114,34 @@ function fill(
 }
 
 /** Sorts the candidates by their pseudo-random weight under `seed`, the highest first. */
-function ranked(members: readonly Candidate[], seed: string): readonly Candidate[] {
-  const heavy = members.map((each) => ({ each, weight: weightOf(seed, each.member) }));
-  heavy.sort((a, b) => (a.weight < b.weight ? 1 : -1));
-  return heavy.map(({ each }) => each);
+function rankByWeight(members: readonly Candidate[], seed: string): readonly Candidate[] {
+  const weighted = members.map((each) => ({ each, weight: weightOf(seed, each.member) }));
+  weighted.sort((a, b) => (a.weight < b.weight ? 1 : -1));
+  return weighted.map(({ each }) => each);
 }
 
 /** Cache of weights by seed and member. The same ones are needed whenever a member joins or leaves. */
 const weights = new Map<string, Map<MemberId, string>>();
 const maxCachedWeights = 1 << 16;
-let weighed = 0;
+let cachedWeightCount = 0;
 
 function weightOf(seed: string, member: MemberId): string {
   const known = weights.get(seed)?.get(member);
   if (known !== undefined) return known;
-  if (weighed >= maxCachedWeights) {
+  if (cachedWeightCount >= maxCachedWeights) {
     weights.clear();
-    weighed = 0;
+    cachedWeightCount = 0;
   }
-  weighed += 1;
-  const make = (): string => sha256Hex(utf8(`hedgerow/guardian/1\n${seed}\n${member}`));
+  cachedWeightCount += 1;
+  const computeWeight = (): string => sha256Hex(utf8(`hedgerow/guardian/1\n${seed}\n${member}`));
   return getOrCompute(
     getOrCompute(weights, seed, () => new Map<MemberId, string>()),
     member,
-    make,
+    computeWeight,
   );
 }
 
-function named(members: readonly Candidate[]): readonly Guardian[] {
+function toGuardians(members: readonly Candidate[]): readonly Guardian[] {
   return members
     .map(({ member, store }) => ({ member, store }))
     .sort((a, b) => (a.member < b.member ? -1 : 1));

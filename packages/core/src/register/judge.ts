@@ -23,15 +23,15 @@ import {
 } from './ballot.ts';
 import { type Rules, seededCell, successor } from './cell.ts';
 import { promiseStatement } from './choice.ts';
-import { grounded } from './grounds.ts';
+import { verifyJustification } from './grounds.ts';
 import {
   type AcceptorDecision,
   type AcceptorRecord,
-  about,
+  answerHeader,
   isEquivocation,
-  proposalOf,
-  refused,
-  voteOf,
+  proposalStatement,
+  refuseRequest,
+  signVote,
 } from './judgement.ts';
 import type { Accepted, Ask, Equivocation, Seed } from './messages.ts';
 import { isGuardian, sameSet } from './quorum.ts';
@@ -40,24 +40,25 @@ import type { Ballot } from './types.ts';
 
 type RequestOf<V, C, T> = Extract<Ask<V, C>, { type: T }>;
 
-/** Decides on one request from `from`. `isBusy` is true while another start of the owner is in recent contact. */
+/** Decides on one request from `from`. `hasOtherStart` is true while another start of the owner is in recent contact. */
 export function handleRequest<V, C>(
   rules: Rules<V, C>,
   record: AcceptorRecord<V, C>,
   from: MemberId,
   request: Ask<V, C>,
-  isBusy: (ballot: Ballot) => boolean,
+  hasOtherStart: (ballot: Ballot) => boolean,
 ): AcceptorDecision<V, C> {
   if (record.frozen !== undefined) {
-    return { record, answer: { ...about(record), type: 'frozen', proof: record.frozen } };
+    return { record, answer: { ...answerHeader(record), type: 'frozen', proof: record.frozen } };
   }
   switch (request.type) {
     case 'enlist':
-      if (record.abstains !== undefined) return refused(record, request.type, 'abstains');
-      if (!isSuccession(record, request)) return refused(record, request.type, 'invalid');
+      if (record.abstains !== undefined) return refuseRequest(record, request.type, 'abstains');
+      if (!followsPreviousSet(record, request))
+        return refuseRequest(record, request.type, 'invalid');
       return {
         record: record.ready ? record : { ...record, ready: true },
-        answer: { ...about(record), type: 'ready' },
+        answer: { ...answerHeader(record), type: 'ready' },
       };
     case 'seed':
       return handleSeed(rules, record, request.seed);
@@ -66,22 +67,23 @@ export function handleRequest<V, C>(
     default: {
       const { accepted } = record;
       if (record.abstains !== undefined)
-        return refused(record, request.type, 'abstains', request.ballot);
-      if (accepted === undefined) return refused(record, request.type, 'unseeded', request.ballot);
-      const isBelow = request.ballot.counter < counterLimit;
-      if (!isBelow || from !== request.ballot.proposer)
-        return refused(record, request.type, 'invalid', request.ballot);
+        return refuseRequest(record, request.type, 'abstains', request.ballot);
+      if (accepted === undefined)
+        return refuseRequest(record, request.type, 'unseeded', request.ballot);
+      const isBelowLimit = request.ballot.counter < counterLimit;
+      if (!isBelowLimit || from !== request.ballot.proposer)
+        return refuseRequest(record, request.type, 'invalid', request.ballot);
       if (request.ballot.counter > record.promised.counter + longestLeap)
-        return refused(afterLeap(record), request.type, 'invalid', request.ballot);
+        return refuseRequest(withRaisedPromise(record), request.type, 'invalid', request.ballot);
       if (request.type === 'prepare')
-        return handlePrepare(rules, record, accepted, request, isBusy);
-      return handleAccept(rules, record, accepted, request, isBusy);
+        return handlePrepare(rules, record, accepted, request, hasOtherStart);
+      return handleAccept(rules, record, accepted, request, hasOtherStart);
     }
   }
 }
 
 /** Raises the promised counter by `longestLeap`. */
-function afterLeap<V, C>(record: AcceptorRecord<V, C>): AcceptorRecord<V, C> {
+function withRaisedPromise<V, C>(record: AcceptorRecord<V, C>): AcceptorRecord<V, C> {
   const counter = record.promised.counter + longestLeap;
   return { ...record, promised: { ...seedBallot, counter } };
 }
@@ -91,11 +93,11 @@ function handlePrepare<V, C>(
   record: AcceptorRecord<V, C>,
   accepted: Accepted<V, C>,
   { ballot, has, type }: RequestOf<V, C, 'prepare'>,
-  isBusy: (ballot: Ballot) => boolean,
+  hasOtherStart: (ballot: Ballot) => boolean,
 ): AcceptorDecision<V, C> {
   const order = compareBallots(ballot, record.promised);
-  if (order < 0) return refused(record, type, 'promised', ballot);
-  if (isBusy(ballot)) return refused(record, type, 'nonce', ballot);
+  if (order < 0) return refuseRequest(record, type, 'promised', ballot);
+  if (hasOtherStart(ballot)) return refuseRequest(record, type, 'nonce', ballot);
   const { cell, ...head } = accepted;
   const isKnown = has === accepted.digest || accepted.grounds?.made !== undefined;
   const report = isKnown ? head : { ...head, cell };
@@ -103,7 +105,7 @@ function handlePrepare<V, C>(
   const signature = rules.sign(promiseStatement(owner, set.epoch, ballot, { guardian, accepted }));
   return {
     record: order === 0 ? record : { ...record, promised: ballot },
-    answer: { ...about(record), type: 'promise', ballot, accepted: report, signature },
+    answer: { ...answerHeader(record), type: 'promise', ballot, accepted: report, signature },
   };
 }
 
@@ -112,67 +114,72 @@ function handleAccept<V, C>(
   record: AcceptorRecord<V, C>,
   accepted: Accepted<V, C>,
   request: RequestOf<V, C, 'accept'>,
-  isBusy: (ballot: Ballot) => boolean,
+  hasOtherStart: (ballot: Ballot) => boolean,
 ): AcceptorDecision<V, C> {
   const { ballot, digest, signature, type } = request;
-  const statement = proposalOf(record, ballot, digest);
+  const statement = proposalStatement(record, ballot, digest);
   if (!rules.verify(ballot.proposer, statement, signature)) {
-    return refused(record, type, 'invalid', ballot);
+    return refuseRequest(record, type, 'invalid', ballot);
   }
   if (sameBallot(ballot, accepted.ballot)) {
-    if (digest === accepted.digest) return { record, answer: voteOf(rules, record, accepted) };
+    if (digest === accepted.digest) return { record, answer: signVote(rules, record, accepted) };
     // A guardian that proposes two different cells under one ballot is Byzantine. Refuse the second, and keep the
     // first.
-    if (ballot.proposer !== record.owner) return refused(record, type, 'invalid', ballot);
+    if (ballot.proposer !== record.owner) return refuseRequest(record, type, 'invalid', ballot);
     return freeze(record, {
       ballot,
       digests: [accepted.digest, digest],
       signatures: [accepted.signature, signature],
     });
   }
-  if (compareBallots(ballot, record.promised) < 0) return refused(record, type, 'promised', ballot);
-  if (isBusy(ballot)) return refused(record, type, 'nonce', ballot);
-  const made = madeOf(rules, record, accepted, request);
-  if (made === 'lacks') return refused(record, type, 'lacks', ballot);
-  if (made === undefined || rules.digest(record.owner, record.set.epoch, made.cell) !== digest) {
-    return refused(record, type, 'invalid', ballot);
+  if (compareBallots(ballot, record.promised) < 0)
+    return refuseRequest(record, type, 'promised', ballot);
+  if (hasOtherStart(ballot)) return refuseRequest(record, type, 'nonce', ballot);
+  const proposed = recomputeProposal(rules, record, accepted, request);
+  if (proposed === 'lacks') return refuseRequest(record, type, 'lacks', ballot);
+  if (
+    proposed === undefined ||
+    rules.digest(record.owner, record.set.epoch, proposed.cell) !== digest
+  ) {
+    return refuseRequest(record, type, 'invalid', ballot);
   }
-  if (rules.isTooLarge?.(made.cell.value)) return refused(record, type, 'invalid', ballot);
-  const taken = { ballot, digest, signature, ...made };
-  const next = { ...record, promised: nextBallot(ballot), accepted: taken };
-  return { record: next, answer: voteOf(rules, next, taken) };
+  if (rules.isTooLarge?.(proposed.cell.value))
+    return refuseRequest(record, type, 'invalid', ballot);
+  const newlyAccepted = { ballot, digest, signature, ...proposed };
+  const next = { ...record, promised: nextBallot(ballot), accepted: newlyAccepted };
+  return { record: next, answer: signVote(rules, next, newlyAccepted) };
 }
 
 /**
  * Recomputes the proposed cell, with its justification if a guardian proposed it. Returns `lacks` if this acceptor does
  * not have the cell that the request refers to, and undefined if the proposal is invalid.
  */
-function madeOf<V, C>(
+function recomputeProposal<V, C>(
   rules: Rules<V, C>,
   record: AcceptorRecord<V, C>,
   accepted: Accepted<V, C>,
   { ballot, digest, body }: RequestOf<V, C, 'accept'>,
 ): Pick<Accepted<V, C>, 'cell' | 'from' | 'grounds'> | 'lacks' | undefined {
-  const first = body.kind === 'whole' ? body.cell : accepted.cell;
+  const baseCell = body.kind === 'whole' ? body.cell : accepted.cell;
   if (body.kind === 'keep' && accepted.digest !== digest) return 'lacks';
   if (body.kind === 'step' && accepted.digest !== body.parent) return 'lacks';
   const step = body.kind === 'keep' ? undefined : body.step;
   if (ballot.proposer === record.owner) {
-    const cell = step === undefined ? first : successor(rules, first, step);
+    const cell = step === undefined ? baseCell : successor(rules, baseCell, step);
     return cell && { cell };
   }
   if (body.basis === undefined) return undefined;
   const { basis } = body;
-  const justification = step === undefined ? { basis } : { basis, made: { of: first, step } };
-  const made = grounded(rules, record, ballot, justification, first);
-  return made && { ...made, grounds: justification };
+  const justification = step === undefined ? { basis } : { basis, made: { of: baseCell, step } };
+  const proposed = verifyJustification(rules, record, ballot, justification, baseCell);
+  return proposed && { ...proposed, grounds: justification };
 }
 
 /**
  * True if the enlist request names the same previous guardians as the acceptor's stored record, and the acceptor's
  * epoch directly follows theirs.
  */
-function isSuccession<V, C>(
+function followsPreviousSet<V, C>(
   { previous, set }: AcceptorRecord<V, C>,
   request: RequestOf<V, C, 'enlist'>,
 ): boolean {
@@ -188,16 +195,17 @@ function handleSeed<V, C>(
   seed: Seed<V>,
 ): AcceptorDecision<V, C> {
   const { owner, guardian, previous } = record;
-  if (record.abstains !== undefined) return refused(record, 'seed', 'abstains');
+  if (record.abstains !== undefined) return refuseRequest(record, 'seed', 'abstains');
   if (record.accepted !== undefined)
-    return { record, answer: { ...about(record), type: 'seeded' } };
+    return { record, answer: { ...answerHeader(record), type: 'seeded' } };
   const to = seed.stop.next;
-  const isMine = to !== undefined && to.epoch === record.set.epoch && isGuardian(to, guardian);
-  if (!record.ready || !isMine || !isSeedValid(rules, owner, seed, previous)) {
-    return refused(record, 'seed', 'invalid');
+  const isForThisGuardian =
+    to !== undefined && to.epoch === record.set.epoch && isGuardian(to, guardian);
+  if (!record.ready || !isForThisGuardian || !isSeedValid(rules, owner, seed, previous)) {
+    return refuseRequest(record, 'seed', 'invalid');
   }
   const cell = seededCell(rules, seed.stop, to);
-  if (rules.isTooLarge?.(cell.value)) return refused(record, 'seed', 'invalid');
+  if (rules.isTooLarge?.(cell.value)) return refuseRequest(record, 'seed', 'invalid');
   const digest = rules.digest(owner, to.epoch, cell);
   const accepted = { ballot: seedBallot, digest, signature: new Uint8Array(0), cell };
   // Start at the ballot counter that decided the reconfiguration. Otherwise the proposer's next ballot could be refused
@@ -205,7 +213,7 @@ function handleSeed<V, C>(
   const promised = { ...seedBallot, counter: seed.ballot.counter };
   return {
     record: { ...record, set: to, promised, accepted },
-    answer: { ...about(record), type: 'seeded' },
+    answer: { ...answerHeader(record), type: 'seeded' },
   };
 }
 
@@ -223,6 +231,6 @@ function handleFreeze<V, C>(
 function freeze<V, C>(record: AcceptorRecord<V, C>, proof: Equivocation): AcceptorDecision<V, C> {
   return {
     record: { ...record, frozen: proof },
-    answer: { ...about(record), type: 'frozen', proof },
+    answer: { ...answerHeader(record), type: 'frozen', proof },
   };
 }

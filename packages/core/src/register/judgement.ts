@@ -33,7 +33,7 @@ export interface AcceptorDecision<V, C> {
 }
 
 /** Builds the statement that a proposer signs to propose a cell under a ballot. */
-export function proposalOf<V, C>(
+export function proposalStatement<V, C>(
   record: AcceptorRecord<V, C>,
   ballot: Ballot,
   digest: string,
@@ -42,7 +42,7 @@ export function proposalOf<V, C>(
 }
 
 /** Signs this guardian's vote for an accepted proposal, and returns the answer that carries the vote. */
-export function voteOf<V, C>(
+export function signVote<V, C>(
   rules: Rules<V, C>,
   record: AcceptorRecord<V, C>,
   { ballot, digest }: Accepted<V, C>,
@@ -50,11 +50,11 @@ export function voteOf<V, C>(
   const { owner, guardian } = record;
   const { epoch } = record.set;
   const signature = rules.sign({ kind: 'vote', owner, epoch, ballot, digest, guardian });
-  return { ...about(record), type: 'accepted', ballot, digest, signature };
+  return { ...answerHeader(record), type: 'accepted', ballot, digest, signature };
 }
 
 /** The fields that every answer has: the register's owner, the epoch and the answering guardian. */
-export function about<V, C>(
+export function answerHeader<V, C>(
   record: AcceptorRecord<V, C>,
 ): {
   readonly owner: MemberId;
@@ -65,7 +65,7 @@ export function about<V, C>(
 }
 
 /** Refuses a request, and leaves the record unchanged. */
-export function refused<V, C>(
+export function refuseRequest<V, C>(
   record: AcceptorRecord<V, C>,
   of: 'prepare' | 'accept' | 'enlist' | 'seed',
   because: RefusedBecause,
@@ -74,7 +74,7 @@ export function refused<V, C>(
   const { promised } = record;
   return {
     record,
-    answer: { ...about(record), type: 'refused', of, ballot, because, promised },
+    answer: { ...answerHeader(record), type: 'refused', of, ballot, because, promised },
   };
 }
 
@@ -88,10 +88,10 @@ export function isEquivocation<V, C>(
   epoch: number,
   { ballot, digests, signatures }: Equivocation,
 ): boolean {
-  const signed = (index: 0 | 1): boolean => {
+  const isSigned = (index: 0 | 1): boolean => {
     const digest = digests[index];
     const statement: Statement = { kind: 'proposal', owner, epoch, ballot, digest };
     return rules.verify(ballot.proposer, statement, signatures[index]);
   };
-  return ballot.proposer === owner && digests[0] !== digests[1] && signed(0) && signed(1);
+  return ballot.proposer === owner && digests[0] !== digests[1] && isSigned(0) && isSigned(1);
 }

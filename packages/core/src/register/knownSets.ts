@@ -11,11 +11,11 @@ import type { Guardian, GuardianSet } from '../estate/types.ts';
 import { getOrCompute } from '../memoized.ts';
 import { internString } from '../sharedText.ts';
 import { inserted } from '../shortLists.ts';
-import { compareTexts } from './ballot.ts';
-import { guardianKey, newSetText } from './quorum.ts';
+import { compareStrings } from './ballot.ts';
+import { computeSetText, guardianKey } from './quorum.ts';
 
 /** The proven guardian sets of one owner. */
-interface Chain {
+interface SetHistory {
   /** The proven epochs, in ascending order. An epoch appears once for each of its proven sets. */
   epochs: readonly number[];
   /** The guardian set for each element of `epochs`, written as indexes into `KnownSets.keys`, such as '12 45 7 9'. */
@@ -23,12 +23,12 @@ interface Chain {
   /** Cache of the latest epoch's decoded set, which is read often. */
   latest: GuardianSet | undefined;
   /** True if the owner has left or was forgotten, so its register no longer needs guardians. */
-  isOver: boolean;
+  hasDeparted: boolean;
 }
 
 /** A compact index of the proven guardian sets, by owner and epoch. */
 export class KnownSets {
-  private readonly chains = new Map<MemberId, Chain>();
+  private readonly chains = new Map<MemberId, SetHistory>();
   private readonly guardians: Guardian[] = [];
   /** Each guardian's `guardianKey`, indexed by its number. */
   private readonly keys: string[] = [];
@@ -41,28 +41,28 @@ export class KnownSets {
   add(owner: MemberId, set: GuardianSet): boolean {
     const { epoch } = set;
     const chain = this.chainOf(owner);
-    const text = this.textOf(set);
-    const first = firstFrom(chain.epochs, epoch);
-    const next = firstFrom(chain.epochs, epoch + 1);
+    const text = this.encodeSet(set);
+    const first = lowerBound(chain.epochs, epoch);
+    const next = lowerBound(chain.epochs, epoch + 1);
     for (let at = first; at < next; at += 1) if (chain.sets[at] === text) return false;
     // Compute the sort key only if the epoch already has another set, which never happens with an honest owner.
-    const whole = first === next ? '' : newSetText(set);
-    const at = firstWhere(first, next, (each) => {
-      return compareTexts(newSetText(this.setAt(chain, each)), whole) > 0;
+    const sortKey = first === next ? '' : computeSetText(set);
+    const at = binarySearch(first, next, (each) => {
+      return compareStrings(computeSetText(this.setAt(chain, each)), sortKey) > 0;
     });
-    this.count(chain, -1);
+    this.adjustCounts(chain, -1);
     chain.epochs = inserted(chain.epochs, at, epoch);
     chain.sets = inserted(chain.sets, at, text);
-    this.count(chain, 1);
+    this.adjustCounts(chain, 1);
     if ((chain.latest?.epoch ?? 0) <= epoch) chain.latest = undefined;
     return true;
   }
 
   /** Notes that the owner has left or was forgotten. Its register no longer counts in `registerCount`. */
-  end(owner: MemberId): void {
+  markDeparted(owner: MemberId): void {
     const chain = this.chainOf(owner);
-    this.count(chain, -1);
-    chain.isOver = true;
+    this.adjustCounts(chain, -1);
+    chain.hasDeparted = true;
   }
 
   /** The number of current members whose latest set includes this guardian. */
@@ -75,16 +75,16 @@ export class KnownSets {
     const chain = this.chains.get(owner);
     if (chain === undefined) return [];
     const sets: GuardianSet[] = [];
-    for (let at = firstFrom(chain.epochs, epoch); chain.epochs[at] === epoch; at += 1)
+    for (let at = lowerBound(chain.epochs, epoch); chain.epochs[at] === epoch; at += 1)
       sets.push(this.setAt(chain, at));
     return sets;
   }
 
   /** True if `member` was a guardian of `owner` in any proven epoch. */
-  names(owner: MemberId, member: MemberId): boolean {
+  wasGuardian(owner: MemberId, member: MemberId): boolean {
     const chain = this.chains.get(owner);
     if (chain === undefined) return false;
-    return chain.sets.some((text) => this.guardiansIn(text).some((each) => each.member === member));
+    return chain.sets.some((text) => this.decodeSet(text).some((each) => each.member === member));
   }
 
   /** Returns the highest proven epoch of the owner's register, or 0 if none is proven. */
@@ -100,38 +100,38 @@ export class KnownSets {
     const chain = this.chains.get(owner);
     const epoch = chain?.epochs.at(-1) ?? 0;
     if (chain === undefined || epoch <= 1) return undefined;
-    chain.latest ??= this.setAt(chain, firstFrom(chain.epochs, epoch));
+    chain.latest ??= this.setAt(chain, lowerBound(chain.epochs, epoch));
     return chain.latest;
   }
 
-  private chainOf(owner: MemberId): Chain {
+  private chainOf(owner: MemberId): SetHistory {
     return getOrCompute(this.chains, internString(owner), () => {
-      return { epochs: [], sets: [], latest: undefined, isOver: false };
+      return { epochs: [], sets: [], latest: undefined, hasDeparted: false };
     });
   }
 
-  /** For each guardian in this register's latest set, adds `by` to the number of registers that it guards. */
-  private count({ epochs, sets, isOver }: Chain, by: 1 | -1): void {
-    const text = sets[firstFrom(epochs, epochs.at(-1) ?? 0)];
-    if (text === undefined || isOver) return;
+  /** For each guardian in this register's latest set, adds `delta` to the number of registers that it guards. */
+  private adjustCounts({ epochs, sets, hasDeparted }: SetHistory, delta: 1 | -1): void {
+    const text = sets[lowerBound(epochs, epochs.at(-1) ?? 0)];
+    if (text === undefined || hasDeparted) return;
     for (const number of text.split(' ').map(Number)) {
-      this.registerCounts[number] = (this.registerCounts[number] ?? 0) + by;
+      this.registerCounts[number] = (this.registerCounts[number] ?? 0) + delta;
     }
   }
 
-  private setAt({ epochs, sets }: Chain, at: number): GuardianSet {
-    return { epoch: epochs[at] as number, members: this.guardiansIn(sets[at] as string) };
+  private setAt({ epochs, sets }: SetHistory, at: number): GuardianSet {
+    return { epoch: epochs[at] as number, members: this.decodeSet(sets[at] as string) };
   }
 
-  private guardiansIn(text: string): readonly Guardian[] {
+  private decodeSet(text: string): readonly Guardian[] {
     return text.split(' ').map((number) => this.guardians[Number(number)] as Guardian);
   }
 
   /** Encodes a set as its guardians' numbers. The same guardians give the same string in any order. */
-  private textOf({ members }: GuardianSet): string {
+  private encodeSet({ members }: GuardianSet): string {
     const numbers = members.map((each) => this.numberOf(each));
     const keyOf = (number: number): string => this.keys[number] as string;
-    return numbers.sort((a, b) => compareTexts(keyOf(a), keyOf(b))).join(' ');
+    return numbers.sort((a, b) => compareStrings(keyOf(a), keyOf(b))).join(' ');
   }
 
   private numberOf(guardian: Guardian): number {
@@ -146,13 +146,15 @@ export class KnownSets {
 }
 
 /** The index of the first element that is at least `epoch`. */
-function firstFrom(epochs: readonly number[], epoch: number): number {
-  return firstWhere(0, epochs.length, (at) => (epochs[at] as number) >= epoch);
+function lowerBound(epochs: readonly number[], epoch: number): number {
+  return binarySearch(0, epochs.length, (at) => (epochs[at] as number) >= epoch);
 }
 
-/** Binary search for the first index in [low, high) where the monotonic `isSo` is true. Returns `high` if none is. */
-function firstWhere(low: number, high: number, isSo: (at: number) => boolean): number {
+/** Binary search for the first index in [low, high) where the monotonic `predicate` is true. Returns `high` if none is. */
+function binarySearch(low: number, high: number, predicate: (at: number) => boolean): number {
   if (low >= high) return high;
   const middle = (low + high) >>> 1;
-  return isSo(middle) ? firstWhere(low, middle, isSo) : firstWhere(middle + 1, high, isSo);
+  return predicate(middle)
+    ? binarySearch(low, middle, predicate)
+    : binarySearch(middle + 1, high, predicate);
 }

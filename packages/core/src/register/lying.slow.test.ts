@@ -13,7 +13,7 @@ import {
   timeout,
   write,
 } from './testGuardians.ts';
-import { ByzantineGuardian, type Draw } from './testLiar.ts';
+import { ByzantineGuardian, type RandomSource } from './testLiar.ts';
 
 interface Troubles {
   readonly names: readonly string[];
@@ -23,7 +23,7 @@ interface Troubles {
   readonly silence: number;
 }
 
-function drawOf(seed: number): Draw {
+function drawOf(seed: number): RandomSource {
   const random = new Random(seed);
   return {
     below: (limit) => random.below(limit),

@@ -45,7 +45,7 @@ const trees = new WeakMap<readonly string[], Tree>();
 
 function treeOf(ids: readonly string[]): Tree {
   if (ids.length === 1) return { hash: leafHash(ids[0] as string), size: 1 };
-  const middle = splitOf(ids.length);
+  const middle = splitIndex(ids.length);
   const [left, right] = [treeOf(ids.slice(0, middle)), treeOf(ids.slice(middle))];
   return { hash: nodeHash(left.hash, right.hash), size: ids.length, halves: [left, right] };
 }
@@ -72,7 +72,7 @@ export function isOnPath(root: string, id: string, path: MerklePath): boolean {
 }
 
 /** The largest power of two below the length. */
-function splitOf(length: number): number {
+function splitIndex(length: number): number {
   let size = 1;
   while (size * 2 < length) size *= 2;
   return size;

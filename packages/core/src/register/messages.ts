@@ -95,13 +95,13 @@ export interface Equivocation {
   readonly signatures: readonly [Uint8Array, Uint8Array];
 }
 
-interface About {
+interface RegisterEpoch {
   readonly owner: MemberId;
   readonly epoch: number;
 }
 
 /** A proposer's request to an acceptor. */
-export type Ask<V, C> = About &
+export type Ask<V, C> = RegisterEpoch &
   (
     | { readonly type: 'prepare'; readonly ballot: Ballot; readonly has: Digest }
     | {
@@ -142,7 +142,7 @@ export type RefusedBecause =
 export type Heard = 'yes' | 'unsure';
 
 /** An acceptor's answer to a proposer. */
-export type Answer<V, C = Change> = About & { readonly guardian: Guardian } & (
+export type Answer<V, C = Change> = RegisterEpoch & { readonly guardian: Guardian } & (
     | {
         readonly type: 'promise';
         readonly ballot: Ballot;

@@ -1,6 +1,15 @@
 import { expect, it } from 'vitest';
 import { longestLeap } from './ballot.ts';
-import { Guardians, opened, owner, setOf, start, timeout, value, write } from './testGuardians.ts';
+import {
+  Guardians,
+  newProposer,
+  owner,
+  setOf,
+  start,
+  timeout,
+  value,
+  write,
+} from './testGuardians.ts';
 
 it('an owner writes without a timeout after a guardian has raised the ballot counter a thousand times', () => {
   const guardians = new Guardians(setOf(1, 'a', 'b', 'c', 'd'));
@@ -9,7 +18,7 @@ it('an owner writes without a timeout after a guardian has raised the ballot cou
     const ballot = { counter: times * longestLeap, proposer: 'd', bootNonce: 'm' };
     for (const to of ['a', 'b', 'c', 'd']) guardians.answer('d', to, { ...about, ballot });
   }
-  let step = start(opened(owner, 'n', setOf(1, 'a', 'b', 'c', 'd')), write('v'));
+  let step = start(newProposer(owner, 'n', setOf(1, 'a', 'b', 'c', 'd')), write('v'));
   let timeouts = 0;
   for (; timeouts < 5; timeouts += 1) {
     step = guardians.run(step, 'a', 'b', 'c');
@@ -30,7 +39,7 @@ it('an owner gets its write through although a guardian prepares during each of 
       guardians.answer('d', to, { owner, epoch: 1, type: 'prepare', has: '', ballot });
   };
   // The first prepare is lost, which uses up the one retry without a pause.
-  let step = start(opened(owner, 'n', set), write('v'));
+  let step = start(newProposer(owner, 'n', set), write('v'));
   for (let timeouts = 0; timeouts < 6 && step.outcome === undefined; timeouts += 1) {
     interfere(step.state.highest);
     step = guardians.run(timeout(step.state), 'a', 'b', 'c');

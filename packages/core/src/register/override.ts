@@ -46,8 +46,8 @@ export interface Override extends OverrideBody {
 /** The bytes that the heir signs. */
 export function overrideBytes(network: NetworkId, body: OverrideBody): Uint8Array {
   const { owner, epoch, heir, records, next } = body;
-  const then = next === undefined ? null : [next.epoch, next.members.map(guardianKey).sort()];
-  return concat(signingTag, encode([network, owner, epoch, heir, records, then]));
+  const nextFields = next === undefined ? null : [next.epoch, next.members.map(guardianKey).sort()];
+  return concat(signingTag, encode([network, owner, epoch, heir, records, nextFields]));
 }
 
 /** Signs, as the heir, an override that ends the register of `order.member` and covers `records`. */
@@ -69,15 +69,15 @@ export function isOverrideValid(
   override: Override,
 ): boolean {
   const { owner, epoch, heir, next, order, signature } = override;
-  const isInOrder =
+  const isConsistent =
     next === undefined
       ? owner !== heir && order.member === owner && order.heir === heir
-      : owner === heir && isOwnStore(owner, epoch, next);
-  if (!isInOrder || !isGiveUpOrdered(network, trust, order)) return false;
+      : owner === heir && isOwnerOnlySet(owner, epoch, next);
+  if (!isConsistent || !isGiveUpOrdered(network, trust, order)) return false;
   return trust.verify(heir, overrideBytes(network, override), signature);
 }
 
-function isOwnStore(owner: MemberId, epoch: number, next: GuardianSet): boolean {
+function isOwnerOnlySet(owner: MemberId, epoch: number, next: GuardianSet): boolean {
   const [only, ...others] = next.members;
   return next.epoch === epoch + 1 && only?.member === owner && others.length === 0;
 }

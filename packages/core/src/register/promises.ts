@@ -1,14 +1,20 @@
 /** A proposer's prepare phase: it collects a quorum's promises, and continues from their highest accepted cell. */
 import { sameBallot, seedBallot } from './ballot.ts';
 import type { Cell, Rules } from './cell.ts';
-import { chosen, isLater, isOwn, isShownLater, promiseStatement } from './choice.ts';
-import { contradiction, decideFrom } from './decideFrom.ts';
-import { grounded } from './grounds.ts';
+import {
+  hasHigherBallot,
+  isOnlySelfReported,
+  prefersEarlierRound,
+  promiseStatement,
+  selectPromises,
+} from './choice.ts';
+import { decideFrom, findEquivocation } from './decideFrom.ts';
+import { verifyJustification } from './grounds.ts';
 import type { Answer, Proposal, Reading, Report } from './messages.ts';
 import type { DecidedCell, Promised, ProposerState, ProposerStep } from './proposerState.ts';
 import { guardianKey, quorumOf } from './quorum.ts';
 import { onFrozen } from './refusals.ts';
-import { seedNext, still } from './rounds.ts';
+import { noEffects, seedNextGuardians } from './rounds.ts';
 import { provenStop } from './seed.ts';
 import type { Ballot } from './types.ts';
 
@@ -20,16 +26,16 @@ export function onPromise<V, C>(
 ): ProposerStep<V, C> {
   const { phase } = state;
   const key = guardianKey(guardian);
-  if (phase.kind !== 'preparing' || !sameBallot(phase.ballot, ballot)) return still(state);
-  if (phase.promises[key] !== undefined) return still(state);
+  if (phase.kind !== 'preparing' || !sameBallot(phase.ballot, ballot)) return noEffects(state);
+  if (phase.promises[key] !== undefined) return noEffects(state);
   const { stops, owner, set } = state;
   const promise = promiseStatement(owner, set.epoch, ballot, { guardian, accepted });
-  if (!rules.verify(guardian.member, promise, signature)) return still(state);
-  const same = Object.values(phase.promises).find(isSame(accepted));
-  const cell = shownCell(rules, state, accepted, same?.cell);
-  if (cell === undefined) return still(state);
+  if (!rules.verify(guardian.member, promise, signature)) return noEffects(state);
+  const matching = Object.values(phase.promises).find(reportsSameProposal(accepted));
+  const cell = verifyReportedCell(rules, state, accepted, matching?.cell);
+  if (cell === undefined) return noEffects(state);
   const seed = provenStop(rules, owner, set, cell, stops ?? []);
-  if (seed !== undefined) return seedNext(rules, state, seed);
+  if (seed !== undefined) return seedNextGuardians(rules, state, seed);
   const promises = {
     ...phase.promises,
     [key]: { guardian, accepted: proposalOf(accepted), signature, cell },
@@ -38,7 +44,7 @@ export function onPromise<V, C>(
 }
 
 /** Matches an earlier promise that reported the same proposal, whose justification then needs no second check. */
-function isSame<V, C>({ ballot, digest, from }: Report<V, C>) {
+function reportsSameProposal<V, C>({ ballot, digest, from }: Report<V, C>) {
   return ({ accepted }: Promised<V>): boolean =>
     accepted.digest === digest &&
     sameBallot(accepted.ballot, ballot) &&
@@ -47,65 +53,84 @@ function isSame<V, C>({ ballot, digest, from }: Report<V, C>) {
 
 /**
  * Ends the prepare phase once a quorum has promised. A proposing guardian waits for the remaining promises if only its
- * own promise reports a cell that it proposed earlier. `isLate` ends that wait, after `lonePatience` retries.
+ * own promise reports a cell that it proposed earlier. `hasTimedOut` ends that wait, after `lonePatience` retries.
  */
 export function finishPrepare<V, C>(
   rules: Rules<V, C>,
   state: ProposerState<V, C>,
-  isLate: boolean,
+  hasTimedOut: boolean,
 ): ProposerStep<V, C> {
   const { phase, owner, set, member } = state;
-  if (phase.kind !== 'preparing') return still(state);
+  if (phase.kind !== 'preparing') return noEffects(state);
   const all = Object.values(phase.promises);
-  if (all.length < quorumOf(set)) return still(state);
-  const proof = contradiction(
+  if (all.length < quorumOf(set)) return noEffects(state);
+  const proof = findEquivocation(
     owner,
     all.map(({ accepted }) => accepted),
   );
   if (proof !== undefined) return onFrozen(rules, state, proof);
-  const counted = chosen({ owner, set, proposer: member }, all);
-  const [top] = counted;
-  if (top === undefined) return still(state);
+  const usable = selectPromises({ owner, set, proposer: member }, all);
+  const [highest] = usable;
+  if (highest === undefined) return noEffects(state);
   const { proven } = state.seen ?? {};
   const isProven = ({ ballot }: Proposal): boolean =>
     proven !== undefined && sameBallot(proven.ballot, ballot);
-  const isDoubtful = all.some(
-    (each) => isOwn({ owner, set, proposer: member }, each, all) && !isProven(each.accepted),
+  const hasUnconfirmedReport = all.some(
+    (each) =>
+      isOnlySelfReported({ owner, set, proposer: member }, each, all) && !isProven(each.accepted),
   );
-  if (isDoubtful && !isLate && all.length < set.members.length) return still(state);
-  const reports = counted.map(({ accepted }) => accepted);
-  const cell = { ballot: top.accepted.ballot, digest: top.accepted.digest, cell: top.cell };
+  if (hasUnconfirmedReport && !hasTimedOut && all.length < set.members.length)
+    return noEffects(state);
+  const reports = usable.map(({ accepted }) => accepted);
+  const cell = {
+    ballot: highest.accepted.ballot,
+    digest: highest.accepted.digest,
+    cell: highest.cell,
+  };
   if (member === owner) return decideFrom(rules, state, phase.ballot, cell, reports);
-  const { from, ...known } = startOf(state, phase.ballot, all.map(readingOf), top, cell);
-  return decideFrom(rules, { ...state, ...known }, phase.ballot, from, reports);
+  const { from, ...evidence } = chooseBaseCell(
+    state,
+    phase.ballot,
+    all.map(withoutCell),
+    highest,
+    cell,
+  );
+  return decideFrom(rules, { ...state, ...evidence }, phase.ballot, from, reports);
 }
 
 /**
  * Picks the cell that a proposing guardian continues from, and builds the proof for it. That is `cell`, which the
  * current round's promises yield, unless the proposer has kept signed votes or promises for a later cell in `seen`.
  */
-function startOf<V, C>(
+function chooseBaseCell<V, C>(
   { set, seen }: ProposerState<V, C>,
   ballot: Ballot,
-  readings: readonly Reading[],
-  top: Reading,
+  signedPromises: readonly Reading[],
+  highest: Reading,
   cell: DecidedCell<V>,
 ): Pick<ProposerState<V, C>, 'basis' | 'seen'> & { readonly from: DecidedCell<V> } {
-  const basis = { kind: 'promises' as const, readings };
+  const basis = { kind: 'promises' as const, readings: signedPromises };
   const { proven, shown } = seen ?? {};
-  if (isShownLater(set, shown, readings, top) && shown.from.digest !== cell.digest) {
-    const { from, ...before } = shown;
-    return { from, basis: { ...basis, shown: before } };
+  if (
+    prefersEarlierRound(set, shown, signedPromises, highest) &&
+    shown.from.digest !== cell.digest
+  ) {
+    const { from, ...earlierRound } = shown;
+    return { from, basis: { ...basis, shown: earlierRound } };
   }
-  if (isLater(proven, top)) {
+  if (hasHigherBallot(proven, highest)) {
     const { digest, votes } = proven;
     return { from: proven, basis: { ...basis, proven: { ballot: proven.ballot, digest, votes } } };
   }
-  return { from: cell, basis, seen: { ...seen, shown: { ballot, readings, from: cell } } };
+  return {
+    from: cell,
+    basis,
+    seen: { ...seen, shown: { ballot, readings: signedPromises, from: cell } },
+  };
 }
 
 /** A promise without the cell that came with it. */
-function readingOf<V>({ guardian, accepted, signature }: Promised<V>): Reading {
+function withoutCell<V>({ guardian, accepted, signature }: Promised<V>): Reading {
   return { guardian, accepted, signature };
 }
 
@@ -117,7 +142,7 @@ function proposalOf<V, C>({ ballot, digest, signature, from }: Report<V, C>): Pr
  * The cell that a promise reports, or undefined unless its proposer signed it and was entitled to propose it. `checked`
  * is the cell if it was already verified for another promise.
  */
-function shownCell<V, C>(
+function verifyReportedCell<V, C>(
   rules: Rules<V, C>,
   { owner, set, current }: ProposerState<V, C>,
   { ballot, digest, signature, from, cell, grounds }: Report<V, C>,
@@ -127,10 +152,13 @@ function shownCell<V, C>(
   const statement = { kind: 'proposal' as const, owner, epoch: set.epoch, ballot, digest };
   if (!isSeed && !rules.verify(ballot.proposer, statement, signature)) return undefined;
   if (checked !== undefined) return checked;
-  const known = cell ?? (current?.digest === digest ? current.cell : undefined);
-  const isNamed = (each: Cell<V>): boolean => rules.digest(owner, set.epoch, each) === digest;
-  if (isSeed || ballot.proposer === owner) return known && isNamed(known) ? known : undefined;
-  const shown = grounds && grounded(rules, { owner, set }, ballot, grounds, known);
-  if (shown === undefined || from === undefined || !sameBallot(shown.from, from)) return undefined;
-  return isNamed(shown.cell) ? shown.cell : undefined;
+  const knownCell = cell ?? (current?.digest === digest ? current.cell : undefined);
+  const matchesDigest = (each: Cell<V>): boolean => rules.digest(owner, set.epoch, each) === digest;
+  if (isSeed || ballot.proposer === owner)
+    return knownCell && matchesDigest(knownCell) ? knownCell : undefined;
+  const verified =
+    grounds && verifyJustification(rules, { owner, set }, ballot, grounds, knownCell);
+  if (verified === undefined || from === undefined || !sameBallot(verified.from, from))
+    return undefined;
+  return matchesDigest(verified.cell) ? verified.cell : undefined;
 }

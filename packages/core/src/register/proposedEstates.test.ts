@@ -9,7 +9,7 @@ import {
   propose,
   proposerStep,
 } from './index.ts';
-import { commit, firstOne, grown, owner, rulesOf } from './testEstates.ts';
+import { commit, initialEstate, owner, rulesOf, withFourGuardians } from './testEstates.ts';
 
 describe('a register kept by guardians', () => {
   const rules = rulesOf(owner);
@@ -21,7 +21,7 @@ describe('a register kept by guardians', () => {
   const timeout = (step: Step): Step => proposerStep(rules, step.state, { type: 'timeout' });
 
   it('reads, then writes in one round trip with a message to each guardian', () => {
-    const { cluster, state } = grown();
+    const { cluster, state } = withFourGuardians();
     const fresh = openProposer<Estate, Change>(owner, owner, 'n2', state.set);
     const read = cluster.run(owner, propose(rules, fresh, { kind: 'read' }));
     expect(read.outcome).toMatchObject({ kind: 'decided' });
@@ -36,7 +36,7 @@ describe('a register kept by guardians', () => {
   });
 
   it('is writable without one of four guardians, and without two the write waits until they return', () => {
-    const { cluster, state } = grown();
+    const { cluster, state } = withFourGuardians();
     cluster.silent.add('a');
     const one = cluster.run(owner, write(state, 0));
     expect(one.outcome).toMatchObject({ kind: 'decided' });
@@ -51,7 +51,7 @@ describe('a register kept by guardians', () => {
   });
 
   it("without a quorum makes a non-owner's read fail with a reason, and is readable again afterwards", () => {
-    const { cluster, state } = grown();
+    const { cluster, state } = withFourGuardians();
     for (const member of ['a', 'b']) cluster.silent.add(member);
     const other = openProposer<Estate, Change>(owner, 'h', 'k', state.set);
     let step = cluster.run('h', propose(rulesOf('h'), other, { kind: 'read' }));
@@ -69,13 +69,13 @@ describe('a register kept by guardians', () => {
   });
 
   it('makes a proposer throw if it starts a second goal during the first', () => {
-    const { state } = grown();
+    const { state } = withFourGuardians();
     const step = write(state, 0);
     expect(() => write(step.state, 1)).toThrow('in work');
   });
 
   it('collects votes for a read only if a proof is requested', () => {
-    const { cluster, state } = grown();
+    const { cluster, state } = withFourGuardians();
     const bare = cluster.run(owner, propose(rules, state, { kind: 'read' }));
     const proven = cluster.run(owner, propose(rules, state, { kind: 'read', proof: true }));
     const votesOf = ({ outcome }: Step): number | undefined =>
@@ -87,7 +87,7 @@ describe('a register kept by guardians', () => {
   it('is written with messages whose size does not grow with the number of grant partners', () => {
     const sizes = [10, 1000].map((members) => {
       const out = Object.fromEntries(Array.from({ length: members }, (_, i) => [`m${i}`, 1]));
-      const { cluster, state } = grown({ ...firstOne(), out });
+      const { cluster, state } = withFourGuardians({ ...initialEstate(), out });
       const goal = { kind: 'write' as const, changes: [commit(0)] };
       cluster.run(owner, propose(rulesOf(owner), state, goal));
       return encode(cluster.requests[0]?.ask).length;

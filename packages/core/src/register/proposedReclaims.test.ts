@@ -20,11 +20,11 @@ import {
 import {
   type Cluster,
   commit,
-  grown,
   initialGuardian,
   network,
   owner,
   rulesOf,
+  withFourGuardians,
 } from './testEstates.ts';
 
 describe('a reclaim', () => {
@@ -38,7 +38,7 @@ describe('a reclaim', () => {
   }
 
   it("makes the owner's next write end in a conflict, and the owner adopts the new value", () => {
-    const { cluster, state } = grown();
+    const { cluster, state } = withFourGuardians();
     const read = cluster.run('h', propose(rulesOf('h'), heir, { kind: 'read' }));
     const estate = read.state.current?.cell.value as Estate;
     const goal = { kind: 'write' as const, changes: [reclaim('h', estate)] };
@@ -52,7 +52,7 @@ describe('a reclaim', () => {
   });
 
   it('succeeds for only one of two competing heirs', () => {
-    const { cluster } = grown();
+    const { cluster } = withFourGuardians();
     const read = cluster.run('h', propose(rulesOf('h'), heir, { kind: 'read' }));
     const estate = read.state.current?.cell.value as Estate;
     const other = openProposer<Estate, Change>(owner, 'i', 'k', heir.set);
@@ -65,7 +65,7 @@ describe('a reclaim', () => {
   });
 
   it('has a certificate that any node can verify along the chain of guardian sets', () => {
-    const { cluster } = grown();
+    const { cluster } = withFourGuardians();
     const proofs: SignedRegister[] = [];
     for (const [key, { record }] of cluster.acceptors) {
       const { accepted, set } = record;

@@ -5,15 +5,15 @@ import type { Ballot } from './index.ts';
 import {
   deliverAnswer,
   deliverAnswers,
-  first,
   Guardians,
-  opened,
+  initialCell,
+  newProposer,
   owner,
   type Reply,
   read,
-  ready,
+  readyProposer,
   type State,
-  sent,
+  sentMessages,
   start,
   timeout,
   value,
@@ -23,7 +23,7 @@ import {
 describe('a read', () => {
   it('asks all guardians, ends when a quorum agrees, and keeps its ballot for the next write', () => {
     const guardians = new Guardians();
-    const step = start(opened(), read);
+    const step = start(newProposer(), read);
     const ballot: Ballot = { counter: 1, proposer: owner, bootNonce: 'n' };
     const message = { owner, epoch: 1, type: 'prepare', ballot, has: '' };
     expect(step.effects).toEqual(['a', 'b', 'c'].map((to) => ({ type: 'send', to, message })));
@@ -32,7 +32,7 @@ describe('a read', () => {
     expect(half).toMatchObject({ effects: [] });
     expect(half.outcome).toBeUndefined();
     const done = deliverAnswer(half.state, two);
-    expect(done.outcome).toMatchObject({ kind: 'decided', value: { cell: first } });
+    expect(done.outcome).toMatchObject({ kind: 'decided', value: { cell: initialCell } });
     expect(done.effects).toEqual([]);
     expect(done.state).toMatchObject({ standing: ballot, tries: 0, phase: { kind: 'idle' } });
     expect(done.state.goal).toBeUndefined();
@@ -40,14 +40,14 @@ describe('a read', () => {
   });
 
   it('lets guardians omit the cell only if the proposer already has it', () => {
-    const [state, guardians] = ready();
+    const [state, guardians] = readyProposer();
     const step = start(state, read);
     expect(step.effects[0]?.message).toMatchObject({ has: state.current?.digest });
     const replies = guardians.replies(step, 'a', 'b') as [Reply, Reply];
     expect(replies[0]).not.toHaveProperty('accepted.cell');
     expect(deliverAnswers(step, replies).outcome).toMatchObject({
       kind: 'decided',
-      value: { cell: first },
+      value: { cell: initialCell },
     });
     const nonMember = { ...step.state, current: undefined } as unknown as State;
     expect(deliverAnswers({ ...step, state: nonMember }, replies).outcome).toBeUndefined();
@@ -58,10 +58,10 @@ describe('a read', () => {
   });
 
   it('proposes a cell again before returning it if less than a quorum has it', () => {
-    const [state, guardians] = ready();
+    const [state, guardians] = readyProposer();
     const half = start(state, write('h'));
     guardians.replies(half, 'a');
-    const step = start({ ...opened('y', 'm'), highest: 5 }, read);
+    const step = start({ ...newProposer('y', 'm'), highest: 5 }, read);
     const kept = deliverAnswers(step, guardians.replies(step, 'a', 'b'));
     expect(kept.outcome).toBeUndefined();
     expect(kept.effects[0]?.message).toMatchObject({ type: 'accept', body: { kind: 'keep' } });
@@ -72,15 +72,15 @@ describe('a read', () => {
 
   it('counts each guardian once, and ignores invalid promises', () => {
     const guardians = new Guardians();
-    const [state] = ready();
+    const [state] = readyProposer();
     guardians.run(start(state, write('v')), 'a', 'b', 'c');
-    const step = start({ ...opened('y', 'm'), highest: 5 }, read);
+    const step = start({ ...newProposer('y', 'm'), highest: 5 }, read);
     const [good, other] = guardians.replies(step, 'a', 'b') as [
       Extract<Reply, { type: 'promise' }>,
       Reply,
     ];
     expect(good.accepted.cell?.value).toBe('v');
-    const wrong = { ...other, accepted: { ...good.accepted, cell: first } } as Reply;
+    const wrong = { ...other, accepted: { ...good.accepted, cell: initialCell } } as Reply;
     expect(deliverAnswer(step.state, wrong)).toEqual({ state: step.state, effects: [] });
     const half = deliverAnswer(step.state, good);
     const lies: readonly Reply[] = [
@@ -102,9 +102,9 @@ describe('a read', () => {
 
 describe('a write', () => {
   it('takes one round under the already promised ballot, and needs a quorum of valid votes', () => {
-    const [state, guardians] = ready();
+    const [state, guardians] = readyProposer();
     const step = start(state, write('v'));
-    expect(sent(step)).toEqual(['a accept', 'b accept', 'c accept']);
+    expect(sentMessages(step)).toEqual(['a accept', 'b accept', 'c accept']);
     expect(step.effects[0]?.message).toMatchObject({
       body: { kind: 'step', parent: '1.0..', step: { changes: ['v'], mark: 'n/1' } },
     });
@@ -132,17 +132,17 @@ describe('a write', () => {
 
   it('starts with a prepare if the proposer knows no cell, or not the base of the write', () => {
     const guardians = new Guardians();
-    const step = start(opened(), write('v'));
-    expect(sent(step)).toEqual(['a prepare', 'b prepare', 'c prepare']);
+    const step = start(newProposer(), write('v'));
+    expect(sentMessages(step)).toEqual(['a prepare', 'b prepare', 'c prepare']);
     expect(value(guardians.run(step, 'a', 'c'))).toBe('v');
-    const [state] = ready();
-    expect(sent(start(state, write('v', 'elsewhere')))[0]).toBe('a prepare');
+    const [state] = readyProposer();
+    expect(sentMessages(start(state, write('v', 'elsewhere')))[0]).toBe('a prepare');
   });
 
   it('ends in a conflict if its base was replaced or its change does not apply', () => {
-    const [state, guardians] = ready();
+    const [state, guardians] = readyProposer();
     const base = state.current?.digest as string;
-    const other = guardians.run(start(opened('y', 'm'), write('o')), 'a', 'b', 'c');
+    const other = guardians.run(start(newProposer('y', 'm'), write('o')), 'a', 'b', 'c');
     expect(other.outcome).toMatchObject({ kind: 'decided' });
     const late = timeout(start(state, write('v', base)).state);
     expect(late.effects).not.toEqual([]);
@@ -154,20 +154,20 @@ describe('a write', () => {
     );
     expect(conflict.outcome).toMatchObject({ kind: 'conflict' });
     expect(value(conflict)).toBe('o');
-    const bad = guardians.run(start({ ...opened(), highest: 20 }, write('!')), 'a', 'b', 'c');
+    const bad = guardians.run(start({ ...newProposer(), highest: 20 }, write('!')), 'a', 'b', 'c');
     expect(bad.outcome).toMatchObject({ kind: 'conflict' });
     expect(value(bad)).toBe('o');
     expect(() => start(start(state, read).state, read)).toThrow('in work');
   });
 
   it("whose votes were lost is recognized as decided by the owner's mark in a later cell", () => {
-    const [state, guardians] = ready();
+    const [state, guardians] = readyProposer();
     const step = start(state, write('v'));
     guardians.replies(step, 'a', 'b');
     const retried = timeout({ ...step.state, tries: 0 });
-    expect(sent(retried)).toEqual(['a accept', 'b accept', 'c accept']);
+    expect(sentMessages(retried)).toEqual(['a accept', 'b accept', 'c accept']);
     const outbid = guardians.run(
-      start({ ...opened('y', 'm'), highest: 4 }, write('o')),
+      start({ ...newProposer('y', 'm'), highest: 4 }, write('o')),
       'a',
       'b',
       'c',
@@ -182,20 +182,20 @@ describe('a write', () => {
     const again = deliverAnswers(retried, refused.slice(0, 1));
     expect(again.effects).toEqual([]);
     const higher = deliverAnswer(again.state, refused[1] as Reply);
-    expect(sent(higher)).toEqual([]);
+    expect(sentMessages(higher)).toEqual([]);
     const after = timeout(higher.state);
-    expect(sent(after)).toEqual(['a prepare', 'b prepare', 'c prepare']);
+    expect(sentMessages(after)).toEqual(['a prepare', 'b prepare', 'c prepare']);
     const found = guardians.run(after, 'a', 'b', 'c');
     expect(found.outcome).toMatchObject({ kind: 'decided' });
     expect(value(found)).toBe('vo');
   });
 
   it('by an heir has an uncertain outcome if its votes were lost and other writes followed', () => {
-    const [state, guardians] = ready('h');
+    const [state, guardians] = readyProposer('h');
     const step = start(state, write('v'));
     expect(step.effects[0]?.message).toMatchObject({ body: { step: { mark: '' } } });
     guardians.replies(step, 'a', 'b', 'c');
-    guardians.run(start({ ...opened('y', 'm'), highest: 4 }, write('o')), 'a', 'b', 'c');
+    guardians.run(start({ ...newProposer('y', 'm'), highest: 4 }, write('o')), 'a', 'b', 'c');
     const after = timeout(
       deliverAnswers(step, guardians.replies(timeout(step.state), 'a', 'b')).state,
     );

@@ -10,13 +10,20 @@ import type { MemberId } from '../crypto/types.ts';
 import type { GuardianSet } from '../estate/types.ts';
 import { sameBallot } from './ballot.ts';
 import type { Rules } from './cell.ts';
-import { decideFromStanding, isNext } from './decideFrom.ts';
+import { isNextEpoch, proposeWithoutPrepare } from './decideFrom.ts';
 import type { Answer } from './messages.ts';
 import { finishPrepare, onPromise } from './promises.ts';
 import type { Goal, ProposerInput, ProposerState, ProposerStep, Seen } from './proposerState.ts';
 import { guardianKey, mayPropose, quorumOf } from './quorum.ts';
-import { hasAnswered, helping, onFrozen, onRefused } from './refusals.ts';
-import { audience, decided, finish, prepare, sendRequests, still } from './rounds.ts';
+import { hasAnswered, onFrozen, onRefused, withSeedProgress } from './refusals.ts';
+import {
+  finishGoal,
+  noEffects,
+  onDecided,
+  phaseRecipients,
+  prepare,
+  sendRequests,
+} from './rounds.ts';
 
 /**
  * Retries after which a proposer abandons a goal. The owner never abandons a read or a write: the write may already be
@@ -33,8 +40,8 @@ export const patience = 6;
  */
 export const lonePatience = 3;
 
-const triesBeforeLead = 3;
-const ownerLead = 1_024;
+const triesBeforeBoost = 3;
+const ownerBallotBoost = 1_024;
 
 type AnswerOf<V, C, T> = Extract<Answer<V, C>, { type: T }>;
 
@@ -52,8 +59,8 @@ export function openProposer<V, C>(
   highest = 0,
   seen?: Seen<V>,
 ): ProposerState<V, C> {
-  const known = seen === undefined ? {} : { seen };
-  return { owner, member, bootNonce, set, highest, phase: { kind: 'idle' }, tries: 0, ...known };
+  const evidence = seen === undefined ? {} : { seen };
+  return { owner, member, bootNonce, set, highest, phase: { kind: 'idle' }, tries: 0, ...evidence };
 }
 
 /** Starts a read, a write or a change of guardians. Throws if another goal is in progress, which is a bug. */
@@ -63,18 +70,21 @@ export function propose<V, C>(
   goal: Goal<C>,
 ): ProposerStep<V, C> {
   if (state.goal !== undefined) throw new Error('register: a goal is in work');
-  const begun = { ...state, goal, tries: 0 };
-  if (goal.kind === 'move' && isNext(begun, goal)) {
+  const started = { ...state, goal, tries: 0 };
+  if (goal.kind === 'move' && isNextEpoch(started, goal)) {
     return sendRequests(rules, {
-      ...begun,
+      ...started,
       phase: { kind: 'enlisting', next: goal.next, ready: [] },
     });
   }
-  return tryStanding(rules, begun);
+  return proposeOrPrepare(rules, started);
 }
 
-function tryStanding<V, C>(rules: Rules<V, C>, state: ProposerState<V, C>): ProposerStep<V, C> {
-  return decideFromStanding(rules, state) ?? prepare(rules, state);
+function proposeOrPrepare<V, C>(
+  rules: Rules<V, C>,
+  state: ProposerState<V, C>,
+): ProposerStep<V, C> {
+  return proposeWithoutPrepare(rules, state) ?? prepare(rules, state);
 }
 
 /** Applies one input to a proposer. Late, unrelated and duplicate answers change nothing. */
@@ -85,11 +95,11 @@ export function proposerStep<V, C>(
 ): ProposerStep<V, C> {
   if (input.type === 'timeout') return onTimeout(rules, state);
   const { from, answer } = input;
-  const isOurs = answer.owner === state.owner && answer.guardian.member === from;
-  if (state.goal === undefined || !isOurs) return still(state);
-  if (answer.epoch !== epochOf(state)) return still(state);
-  if (!audience(state).some((each) => guardianKey(each) === guardianKey(answer.guardian))) {
-    return still(state);
+  const isExpected = answer.owner === state.owner && answer.guardian.member === from;
+  if (state.goal === undefined || !isExpected) return noEffects(state);
+  if (answer.epoch !== epochOf(state)) return noEffects(state);
+  if (!phaseRecipients(state).some((each) => guardianKey(each) === guardianKey(answer.guardian))) {
+    return noEffects(state);
   }
   switch (answer.type) {
     case 'ready':
@@ -119,12 +129,12 @@ function onReady<V, C>(
 ): ProposerStep<V, C> {
   const { phase } = state;
   const key = guardianKey(guardian);
-  if (phase.kind !== 'enlisting' || phase.ready.includes(key)) return still(state);
+  if (phase.kind !== 'enlisting' || phase.ready.includes(key)) return noEffects(state);
   const ready = [...phase.ready, key];
   const enlisted = { ...state, phase: { ...phase, ready } };
   const { next } = phase;
-  if (ready.length < next.members.length) return still(enlisted);
-  return tryStanding(rules, { ...enlisted, goal: { kind: 'move', next, ready: true } });
+  if (ready.length < next.members.length) return noEffects(enlisted);
+  return proposeOrPrepare(rules, { ...enlisted, goal: { kind: 'move', next, ready: true } });
 }
 
 function onAccepted<V, C>(
@@ -133,16 +143,16 @@ function onAccepted<V, C>(
   { guardian, ballot, digest, signature }: AnswerOf<V, C, 'accepted'>,
 ): ProposerStep<V, C> {
   const { phase, owner, set } = state;
-  if (phase.kind !== 'accepting' || !sameBallot(phase.held.ballot, ballot)) return still(state);
+  if (phase.kind !== 'accepting' || !sameBallot(phase.held.ballot, ballot)) return noEffects(state);
   const key = guardianKey(guardian);
-  if (phase.held.digest !== digest) return still(state);
+  if (phase.held.digest !== digest) return noEffects(state);
   const { epoch } = set;
   const statement = { kind: 'vote' as const, owner, epoch, ballot, digest, guardian };
-  if (!rules.verify(guardian.member, statement, signature)) return still(state);
-  const voted = { ...phase, votes: { ...phase.votes, [key]: { guardian, signature } } };
-  const next = { ...state, phase: voted };
-  if (Object.keys(voted.votes).length < quorumOf(set)) return still(next);
-  return decided(rules, next, voted);
+  if (!rules.verify(guardian.member, statement, signature)) return noEffects(state);
+  const nextPhase = { ...phase, votes: { ...phase.votes, [key]: { guardian, signature } } };
+  const next = { ...state, phase: nextPhase };
+  if (Object.keys(nextPhase.votes).length < quorumOf(set)) return noEffects(next);
+  return onDecided(rules, next, nextPhase);
 }
 
 function onSeeded<V, C>(
@@ -153,34 +163,37 @@ function onSeeded<V, C>(
   const { phase, set } = state;
   const key = guardianKey(guardian);
   if (phase.kind !== 'seeding') {
-    if (hasAnswered(state, guardian) || state.helped?.[key] !== 'seeded') return still(state);
-    return sendRequests(rules, helping(state, key, 'asked'), [guardian]);
+    if (hasAnswered(state, guardian) || state.helped?.[key] !== 'seeded') return noEffects(state);
+    return sendRequests(rules, withSeedProgress(state, key, 'asked'), [guardian]);
   }
-  if (phase.seeded.includes(key)) return still(state);
+  if (phase.seeded.includes(key)) return noEffects(state);
   const seeded = [...phase.seeded, key];
   const next = { ...state, phase: { ...phase, seeded } };
-  if (seeded.length < quorumOf(set)) return still(next);
+  if (seeded.length < quorumOf(set)) return noEffects(next);
   if (mayPropose(state.owner, [set], state.member)) return prepare(rules, next);
   // End the goal, because this member may not propose to the new guardians, and so cannot learn what they have decided.
-  return finish(next, { kind: 'unreachable', reason: 'the register has moved to other guardians' });
+  return finishGoal(next, {
+    kind: 'unreachable',
+    reason: 'the register has moved to other guardians',
+  });
 }
 
 function onTimeout<V, C>(rules: Rules<V, C>, state: ProposerState<V, C>): ProposerStep<V, C> {
   const { phase, goal } = state;
-  if (goal === undefined) return still(state);
+  if (goal === undefined) return noEffects(state);
   if (state.tries >= lonePatience) {
-    const late = finishPrepare(rules, state, true);
-    if (late.state !== state) return late;
+    const lateStep = finishPrepare(rules, state, true);
+    if (lateStep.state !== state) return lateStep;
   }
-  const { helped: _, ...unhelped } = state;
-  const { standing: __, ...bare } = unhelped;
+  const { helped: _, ...retryState } = state;
+  const { standing: __, ...resetState } = retryState;
   const tries = state.tries + 1;
   if (tries > patience && mayAbandonGoal(state))
-    return finish(bare, { kind: 'unreachable', reason: reasonOf(state) });
-  const next = { ...unhelped, tries };
+    return finishGoal(resetState, { kind: 'unreachable', reason: failureReason(state) });
+  const next = { ...retryState, tries };
   const isOutbid = 'outbid' in phase && phase.outbid.length > 0;
   return phase.kind === 'waiting' || isOutbid
-    ? prepare(rules, withLead(next))
+    ? prepare(rules, withBallotBoost(next))
     : sendRequests(rules, next);
 }
 
@@ -189,9 +202,9 @@ function onTimeout<V, C>(rules: Rules<V, C>, state: ProposerState<V, C>): Propos
  * raise the counter while the owner backs off. The owner's backoff only grows, so without the margin it would lose
  * every round.
  */
-function withLead<V, C>(state: ProposerState<V, C>): ProposerState<V, C> {
-  const isStarved = state.member === state.owner && state.tries > triesBeforeLead;
-  return isStarved ? { ...state, highest: state.highest + ownerLead } : state;
+function withBallotBoost<V, C>(state: ProposerState<V, C>): ProposerState<V, C> {
+  const isStarved = state.member === state.owner && state.tries > triesBeforeBoost;
+  return isStarved ? { ...state, highest: state.highest + ownerBallotBoost } : state;
 }
 
 function mayAbandonGoal<V, C>({ goal, phase, member, owner }: ProposerState<V, C>): boolean {
@@ -199,9 +212,10 @@ function mayAbandonGoal<V, C>({ goal, phase, member, owner }: ProposerState<V, C
   return member !== owner;
 }
 
-function reasonOf<V, C>({ set, phase, owner }: ProposerState<V, C>): string {
-  const what = `the register of ${owner} (epoch ${set.epoch})`;
-  if (phase.kind === 'waiting') return `other hosts keep writing to ${what}`;
-  if (phase.kind === 'enlisting') return `not all of the next guardians of ${what} answered`;
-  return `fewer than ${quorumOf(set)} of ${set.members.length} guardians of ${what} answered`;
+function failureReason<V, C>({ set, phase, owner }: ProposerState<V, C>): string {
+  const registerText = `the register of ${owner} (epoch ${set.epoch})`;
+  if (phase.kind === 'waiting') return `other hosts keep writing to ${registerText}`;
+  if (phase.kind === 'enlisting')
+    return `not all of the next guardians of ${registerText} answered`;
+  return `fewer than ${quorumOf(set)} of ${set.members.length} guardians of ${registerText} answered`;
 }

@@ -5,13 +5,13 @@ import { type Ballot, patience } from './index.ts';
 import {
   deliverAnswer,
   Guardians,
-  opened,
+  newProposer,
   owner,
   type Reply,
   read,
-  ready,
+  readyProposer,
   rulesOf,
-  sent,
+  sentMessages,
   setOf,
   start,
   timeout,
@@ -29,7 +29,7 @@ function outbid(of: 'prepare' | 'accept', ballot = ours): Reply {
 
 describe('a promise', () => {
   it('counts only from a guardian of the register, and with its signature', () => {
-    const step = start(opened('y', 'm'), read);
+    const step = start(newProposer('y', 'm'), read);
     const [one, two] = new Guardians().replies(step, 'a', 'b') as [Reply, Reply];
     const half = deliverAnswer(step.state, one);
     const [ask] = step.effects.map(({ message }) => message);
@@ -42,9 +42,9 @@ describe('a promise', () => {
   });
 
   it('is not replaced by a later one from a clone of the same guardian', () => {
-    const [state, guardians] = ready();
+    const [state, guardians] = readyProposer();
     guardians.run(start(state, write('v')), 'a', 'b', 'c');
-    const step = start({ ...opened('y', 'm'), highest: 5 }, read);
+    const step = start({ ...newProposer('y', 'm'), highest: 5 }, read);
     const half = deliverAnswer(step.state, guardians.replies(step, 'a')[0] as Reply);
     const [older] = new Guardians().replies(step, 'a') as [Reply];
     expect(older).toMatchObject({ type: 'promise', accepted: { cell: { version: 0 } } });
@@ -52,17 +52,17 @@ describe('a promise', () => {
   });
 
   it('is requested again at each timeout while no guardian answers', () => {
-    let step = start(opened(), read);
+    let step = start(newProposer(), read);
     for (let count = 0; count <= patience; count += 1) {
       step = timeout(step.state);
-      expect(sent(step)).toEqual(['a prepare', 'b prepare', 'c prepare']);
+      expect(sentMessages(step)).toEqual(['a prepare', 'b prepare', 'c prepare']);
     }
   });
 });
 
 describe('a vote', () => {
   it('for another cell under the same ballot does not count, though the guardian signed it', () => {
-    const [state, guardians] = ready();
+    const [state, guardians] = readyProposer();
     const step = start(state, write('v'));
     const [vote] = guardians.replies(step, 'a') as [Extract<Reply, { type: 'accepted' }>];
     const { ballot, guardian } = vote;
@@ -72,20 +72,20 @@ describe('a vote', () => {
   });
 
   it('makes the proposer ignore a later request for the whole cell from a clone of that guardian', () => {
-    const [state, guardians] = ready();
+    const [state, guardians] = readyProposer();
     const before = guardians.run(start(state, write('v')), 'a', 'b', 'c').state;
     const step = start(before, write('w'));
     const [vote] = guardians.replies(step, 'c') as [Reply];
     const [lacks] = new Guardians().replies(step, 'c') as [Reply];
     expect(lacks).toMatchObject({ because: 'lacks' });
-    expect(sent(deliverAnswer(step.state, lacks))).toEqual(['c accept']);
-    expect(sent(deliverAnswer(deliverAnswer(step.state, vote).state, lacks))).toEqual([]);
+    expect(sentMessages(deliverAnswer(step.state, lacks))).toEqual(['c accept']);
+    expect(sentMessages(deliverAnswer(deliverAnswer(step.state, vote).state, lacks))).toEqual([]);
   });
 });
 
 describe("a guardian's refusal because of a higher ballot", () => {
   it('is recorded even if that guardian has already promised in this round', () => {
-    const step = start(opened(), read);
+    const step = start(newProposer(), read);
     const promised = deliverAnswer(step.state, new Guardians().replies(step, 'a')[0] as Reply);
     expect(deliverAnswer(promised.state, outbid('prepare')).state.phase).toMatchObject({
       outbid: ['a/sa'],
@@ -93,7 +93,7 @@ describe("a guardian's refusal because of a higher ballot", () => {
   });
 
   it('is ignored if it refers to another round', () => {
-    const writing = start(ready()[0], write('w')).state;
+    const writing = start(readyProposer()[0], write('w')).state;
     expect(deliverAnswer(writing, outbid('accept')).state.phase).toMatchObject({
       outbid: ['a/sa'],
     });
@@ -114,13 +114,13 @@ it('a proof that the register is frozen ends a running goal, and is ignored by a
   const proof = { ballot: ours, digests: ['v', 'w'], signatures: [sign('v'), sign('w')] } as const;
   const guardian = { member: 'a', store: 'sa' };
   const frozen: Reply = { owner, epoch: 1, guardian, type: 'frozen', proof };
-  const [state] = ready();
+  const [state] = readyProposer();
   expect(deliverAnswer(state, frozen)).toEqual({ state, effects: [] });
   expect(deliverAnswer(start(state, read).state, frozen).outcome?.kind).toBe('frozen');
 });
 
 it("an owner's proposals carry no justification", () => {
-  const [state, guardians] = ready();
+  const [state, guardians] = readyProposer();
   const one = start(state, write('v'));
   const two = start(guardians.run(one, 'a', 'b', 'c').state, write('w'));
   for (const { effects } of [one, two]) {

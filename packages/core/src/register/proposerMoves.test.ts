@@ -5,16 +5,16 @@ import {
   deliverAnswer,
   deliverAnswers,
   Guardians,
-  opened,
+  newProposer,
   owner,
   type Reply,
   read,
-  ready,
+  readyProposer,
   rulesOf,
-  sent,
+  sentMessages,
   setOf,
   start,
-  three,
+  threeGuardians,
   timeout,
   value,
   write,
@@ -25,25 +25,25 @@ describe('a change of guardians', () => {
   const move: Goal<string> = { kind: 'move', next };
 
   it('enlists all new guardians, decides the Stop in the old set, and seeds the new set', () => {
-    const [state, guardians] = ready();
+    const [state, guardians] = readyProposer();
     const enlist = start(state, move);
-    expect(sent(enlist)).toEqual(['c enlist', 'd enlist', 'e enlist']);
+    expect(sentMessages(enlist)).toEqual(['c enlist', 'd enlist', 'e enlist']);
     const replies = guardians.replies(enlist, 'c', 'd', 'e') as [Reply, Reply, Reply];
     const two = deliverAnswers(enlist, [replies[0], replies[0], replies[1]]);
     expect(two.effects).toEqual([]);
-    expect(sent(timeout(two.state))).toEqual(['e enlist']);
+    expect(sentMessages(timeout(two.state))).toEqual(['e enlist']);
     const stop = deliverAnswer(two.state, replies[2]);
-    expect(sent(stop)).toEqual(['a accept', 'b accept', 'c accept']);
+    expect(sentMessages(stop)).toEqual(['a accept', 'b accept', 'c accept']);
     expect(stop.effects[0]?.message).toMatchObject({
       epoch: 1,
       body: { step: { changes: [], next } },
     });
     const seeding = deliverAnswers(stop, guardians.replies(stop, 'a', 'b'));
-    expect(sent(seeding)).toEqual(['c seed', 'd seed', 'e seed']);
+    expect(sentMessages(seeding)).toEqual(['c seed', 'd seed', 'e seed']);
     const seeded = guardians.replies(seeding, 'c', 'd', 'e') as [Reply, Reply, Reply];
     const half = deliverAnswers(seeding, [seeded[0], seeded[0]]);
     expect(half.effects).toEqual([]);
-    expect(sent(timeout(half.state))).toEqual(['d seed', 'e seed']);
+    expect(sentMessages(timeout(half.state))).toEqual(['d seed', 'e seed']);
     const prepare = deliverAnswer(half.state, seeded[1]);
     expect(prepare.effects[0]?.message).toMatchObject({ type: 'prepare', epoch: 2 });
     const done = guardians.run(prepare, 'c', 'd', 'e');
@@ -56,7 +56,7 @@ describe('a change of guardians', () => {
   });
 
   it('is abandoned if a new guardian does not answer, but never once the Stop is proposed', () => {
-    const [state, guardians] = ready();
+    const [state, guardians] = readyProposer();
     const enlist = start(state, move);
     let step = deliverAnswers(enlist, guardians.replies(enlist, 'c', 'd'));
     for (let count = 0; count <= patience; count += 1) {
@@ -65,78 +65,87 @@ describe('a change of guardians', () => {
     }
     const reason = 'not all of the next guardians of the register of x (epoch 1) answered';
     expect(step.outcome).toEqual({ kind: 'unreachable', reason });
-    const [other, others] = ready('a');
+    const [other, others] = readyProposer('a');
     const asked = start(other, move);
     let stop = deliverAnswers(asked, others.replies(asked, 'c', 'd', 'e'));
     for (let count = 0; count <= 2 * patience; count += 1) stop = timeout(stop.state);
-    expect([stop.outcome, sent(stop)]).toEqual([undefined, ['a accept', 'b accept', 'c accept']]);
+    expect([stop.outcome, sentMessages(stop)]).toEqual([
+      undefined,
+      ['a accept', 'b accept', 'c accept'],
+    ]);
   });
 
   // Guardians of both sets died before all of the next were seeded: no quorum was left (nightly seed 160000767).
   it('can be resumed from a single old guardian if the Stop is proven', () => {
-    const [state, guardians] = ready();
+    const [state, guardians] = readyProposer();
     const { seed } = guardians.run(start(state, move), 'a', 'b', 'c', 'd', 'e').state;
     const { stop, ballot, votes } = seed as NonNullable<typeof seed>;
     const digest = rulesOf(owner).digest(owner, 1, stop);
-    const late = opened('d', 'm');
+    const late = newProposer('d', 'm');
     for (const stops of [[], [{ ballot, digest: 'of another cell', votes, next }]]) {
       const alone = guardians.run(start({ ...late, highest: 20, stops }, read), 'c');
-      expect(alone.state).toMatchObject({ set: three, phase: { kind: 'preparing' } });
+      expect(alone.state).toMatchObject({ set: threeGuardians, phase: { kind: 'preparing' } });
     }
     const stops = [{ ballot, digest, votes, next }];
     const step = start({ ...late, highest: 40, stops }, read);
     const [promise] = guardians.replies(step, 'c') as [Reply];
     const seeding = deliverAnswer(step.state, promise);
-    expect(sent(seeding)).toEqual(['c seed', 'd seed', 'e seed']);
+    expect(sentMessages(seeding)).toEqual(['c seed', 'd seed', 'e seed']);
     const fresh = new Guardians(setOf(9, 'q'));
-    fresh.answer(owner, 'e', { owner, epoch: 2, type: 'enlist', set: next, previous: three });
+    fresh.answer(owner, 'e', {
+      owner,
+      epoch: 2,
+      type: 'enlist',
+      set: next,
+      previous: threeGuardians,
+    });
     const [seeded] = fresh.replies(seeding, 'e') as [Reply];
     expect(seeded).toMatchObject({ type: 'seeded' });
     const half = deliverAnswer(seeding.state, seeded);
     const on = deliverAnswer(half.state, guardians.replies(seeding, 'c')[0] as Reply);
-    expect(sent(on)).toEqual(['c prepare', 'd prepare', 'e prepare']);
+    expect(sentMessages(on)).toEqual(['c prepare', 'd prepare', 'e prepare']);
     expect(on.state).toMatchObject({ set: next, seed: { stop } });
     expect(on.state.stops).toBeUndefined();
   });
 
   // A disk that went back to before the Stop, and the votes for it in the set, are all that is left (nightly seed 940000024).
   it('rebuilds a proven Stop from the cell directly before it, and from no other', () => {
-    const [state, guardians] = ready();
+    const [state, guardians] = readyProposer();
     const { seed } = guardians.run(start(state, move), 'a', 'b', 'c', 'd', 'e').state;
     const { stop, ballot, votes } = seed as NonNullable<typeof seed>;
     const stops = [{ ballot, digest: rulesOf(owner).digest(owner, 1, stop), votes, next }];
-    const late = { ...opened('d', 'm'), highest: 20, stops };
+    const late = { ...newProposer('d', 'm'), highest: 20, stops };
     const step = start(late, read);
     const [promise] = new Guardians().replies(step, 'a') as [Reply];
     expect(promise).toMatchObject({ type: 'promise', accepted: { cell: { version: 0 } } });
     expect(deliverAnswer(step.state, promise).state).toMatchObject({ set: next, seed });
     const older = new Guardians();
-    older.run(start(opened(), write('v')), 'a', 'b', 'c');
+    older.run(start(newProposer(), write('v')), 'a', 'b', 'c');
     const [other] = older.replies(step, 'a') as [Reply];
     expect(other).toMatchObject({ type: 'promise', accepted: { cell: { version: 1 } } });
-    expect(deliverAnswer(step.state, other).state).toMatchObject({ set: three });
+    expect(deliverAnswer(step.state, other).state).toMatchObject({ set: threeGuardians });
   });
 
   it('ends for a proposer outside the new set once a quorum of that set is seeded', () => {
-    const [state, guardians] = ready('a');
+    const [state, guardians] = readyProposer('a');
     const moved = guardians.run(start(state, move), 'a', 'b', 'c', 'd', 'e');
     const reason = 'the register has moved to other guardians';
     expect(moved.outcome).toEqual({ kind: 'unreachable', reason });
     expect(moved.state.set).toEqual(next);
-    const [late] = ready('b');
+    const [late] = readyProposer('b');
     const write = start({ ...late, highest: 20, seen: {} }, { kind: 'write', changes: ['o'] });
     expect(guardians.run(write, 'a', 'b', 'c', 'd', 'e').outcome?.kind).toBe('unreachable');
   });
 
   it('is discovered and followed by a proposer that knows only the old set', () => {
-    const [state, guardians] = ready();
+    const [state, guardians] = readyProposer();
     guardians.run(start(state, move), 'a', 'b', 'c', 'd', 'e');
-    const late = start({ ...opened('d', 'm'), highest: 20 }, write('o'));
+    const late = start({ ...newProposer('d', 'm'), highest: 20 }, write('o'));
     const done = guardians.run(late, 'a', 'b', 'c', 'd', 'e');
     expect(done.outcome).toMatchObject({ kind: 'decided' });
     expect(value(done)).toBe('|2o');
     const same = guardians.run(
-      start({ ...opened('e', 'l'), highest: 40 }, move),
+      start({ ...newProposer('e', 'l'), highest: 40 }, move),
       'a',
       'b',
       'c',
@@ -146,7 +155,7 @@ describe('a change of guardians', () => {
     expect(same.outcome).toMatchObject({ kind: 'decided' });
     const other: Goal<string> = { kind: 'move', next: setOf(2, 'c', 'd', 'f') };
     const lost = guardians.run(
-      start({ ...opened('c', 'k'), highest: 60 }, other),
+      start({ ...newProposer('c', 'k'), highest: 60 }, other),
       'a',
       'b',
       'c',
@@ -160,10 +169,16 @@ describe('a change of guardians', () => {
 
   /** A read among the next guardians, of which e missed its seed; `fresh` answers for that one. */
   function missed() {
-    const [state, guardians] = ready();
+    const [state, guardians] = readyProposer();
     const moved = guardians.run(start(state, move), 'a', 'b', 'c', 'd', 'e').state;
     const fresh = new Guardians(setOf(9, 'q'));
-    fresh.answer(owner, 'e', { owner, epoch: 2, type: 'enlist', set: next, previous: three });
+    fresh.answer(owner, 'e', {
+      owner,
+      epoch: 2,
+      type: 'enlist',
+      set: next,
+      previous: threeGuardians,
+    });
     return { step: start(moved, read), guardians, fresh };
   }
 
@@ -175,7 +190,7 @@ describe('a change of guardians', () => {
     expect(told.effects).toMatchObject([{ type: 'send', to: 'e', message: { type: 'seed' } }]);
     const [seeded] = fresh.replies(told, 'e') as [Reply];
     expect(seeded).toMatchObject({ type: 'seeded' });
-    expect(sent(deliverAnswer(told.state, seeded))).toEqual(['e prepare']);
+    expect(sentMessages(deliverAnswer(told.state, seeded))).toEqual(['e prepare']);
     // The proposer was outbid meanwhile, so it sends nothing until a timeout.
     const waiting = { ...told.state, phase: { kind: 'waiting' as const } };
     expect(deliverAnswer(waiting, seeded).effects).toEqual([]);
@@ -189,8 +204,8 @@ describe('a change of guardians', () => {
     const [promise] = guardians.replies(step, 'e') as [Reply];
     expect(promise).toMatchObject({ type: 'promise' });
     const promised = deliverAnswer(step.state, promise).state;
-    expect(sent(deliverAnswer(promised, unseeded))).toEqual([]);
-    expect(sent(deliverAnswer(promised, seeded))).toEqual([]);
+    expect(sentMessages(deliverAnswer(promised, unseeded))).toEqual([]);
+    expect(sentMessages(deliverAnswer(promised, seeded))).toEqual([]);
   });
 
   // With one seeded and one unseeded clone, seeds and prepares doubled at each answer (nightly seed 110000060).
@@ -198,14 +213,14 @@ describe('a change of guardians', () => {
     const { step, fresh } = missed();
     const [unseeded] = fresh.replies(step, 'e') as [Reply];
     const told = deliverAnswer(step.state, unseeded);
-    expect(sent(told)).toEqual(['e seed']);
-    expect(sent(deliverAnswer(told.state, unseeded))).toEqual([]);
+    expect(sentMessages(told)).toEqual(['e seed']);
+    expect(sentMessages(deliverAnswer(told.state, unseeded))).toEqual([]);
     const [seeded] = fresh.replies(told, 'e') as [Reply];
     const asked = deliverAnswer(told.state, seeded);
-    expect(sent(asked)).toEqual(['e prepare']);
-    expect(sent(deliverAnswer(asked.state, seeded))).toEqual([]);
-    expect(sent(deliverAnswer(asked.state, unseeded))).toEqual([]);
+    expect(sentMessages(asked)).toEqual(['e prepare']);
+    expect(sentMessages(deliverAnswer(asked.state, seeded))).toEqual([]);
+    expect(sentMessages(deliverAnswer(asked.state, unseeded))).toEqual([]);
     const late = timeout(asked.state).state;
-    expect(sent(deliverAnswer(late, unseeded))).toEqual(['e seed']);
+    expect(sentMessages(deliverAnswer(late, unseeded))).toEqual(['e seed']);
   });
 });

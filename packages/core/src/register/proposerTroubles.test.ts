@@ -5,13 +5,13 @@ import {
   deliverAnswer,
   deliverAnswers,
   Guardians,
-  opened,
+  newProposer,
   owner,
   type Reply,
   read,
-  ready,
+  readyProposer,
   rulesOf,
-  sent,
+  sentMessages,
   setOf,
   start,
   timeout,
@@ -21,23 +21,23 @@ import {
 
 describe('refusals', () => {
   it('because of a missing parent cell are answered with the whole cell, to that guardian alone', () => {
-    const [state, guardians] = ready();
+    const [state, guardians] = readyProposer();
     const one = guardians.run(start(state, write('v')), 'a', 'b');
     const step = start(one.state, write('w'));
     const [lacks] = guardians.replies(step, 'c') as [Reply];
     expect(lacks).toMatchObject({ type: 'refused', because: 'lacks' });
     const whole = deliverAnswer(step.state, lacks);
-    expect(sent(whole)).toEqual(['c accept']);
+    expect(sentMessages(whole)).toEqual(['c accept']);
     expect(whole.effects[0]?.message).toMatchObject({
       body: { kind: 'whole', cell: { value: 'vw' } },
     });
     expect(guardians.run(whole, 'c').state.phase).toMatchObject({ votes: { 'c/sc': {} } });
-    const preparing = start(opened(), read).state;
+    const preparing = start(newProposer(), read).state;
     expect(deliverAnswer(preparing, lacks).effects).toEqual([]);
   });
 
   it('that rule out a quorum make the proposer raise its ballot, first at once and then only after a timeout', () => {
-    const step = start(opened(), read);
+    const step = start(newProposer(), read);
     const ballot: Ballot = { counter: 1, proposer: owner, bootNonce: 'n' };
     const promised: Ballot = { counter: 7, proposer: 'y', bootNonce: 'm' };
     const no = (member: string, change: object = {}): Reply => ({
@@ -66,7 +66,7 @@ describe('refusals', () => {
     expect(one.effects).toEqual([]);
     expect(one.state.phase).toMatchObject({ outbid: ['a/sa'] });
     const two = deliverAnswer(one.state, no('b', { because: 'nonce' }));
-    expect(sent(two)).toEqual(['a prepare', 'b prepare', 'c prepare']);
+    expect(sentMessages(two)).toEqual(['a prepare', 'b prepare', 'c prepare']);
     expect(two.effects[0]?.message).toMatchObject({ ballot: { counter: 8 } });
     const higher = { ballot: { counter: 8, proposer: owner, bootNonce: 'n' } };
     const older = no('c', {
@@ -87,11 +87,11 @@ describe('refusals', () => {
 describe('when guardians do not answer', () => {
   it('a proposer other than the owner retries a few times, and then fails with a reason', () => {
     const guardians = new Guardians();
-    const step = start(opened('y', 'm'), read);
+    const step = start(newProposer('y', 'm'), read);
     let half = deliverAnswers(step, guardians.replies(step, 'a'));
     for (let count = 1; count <= patience; count += 1) {
       half = timeout(half.state);
-      expect(sent(half)).toEqual(['b prepare', 'c prepare']);
+      expect(sentMessages(half)).toEqual(['b prepare', 'c prepare']);
       expect(half.outcome).toBeUndefined();
     }
     const ended = timeout(half.state);
@@ -107,18 +107,18 @@ describe('when guardians do not answer', () => {
 
   it('the owner keeps retrying', () => {
     const guardians = new Guardians();
-    const step = start(opened(), read);
+    const step = start(newProposer(), read);
     let half = deliverAnswers(step, guardians.replies(step, 'a'));
     for (let count = 0; count <= 2 * patience; count += 1) half = timeout(half.state);
     expect(half.outcome).toBeUndefined();
-    expect(sent(half)).toEqual(['b prepare', 'c prepare']);
+    expect(sentMessages(half)).toEqual(['b prepare', 'c prepare']);
   });
 
   it('a write is resent to those that have not voted, and its ballot is not kept for reuse', () => {
-    const [state, guardians] = ready();
+    const [state, guardians] = readyProposer();
     const step = start(state, write('v'));
     const half = timeout(deliverAnswers(step, guardians.replies(step, 'b')).state);
-    expect(sent(half)).toEqual(['a accept', 'c accept']);
+    expect(sentMessages(half)).toEqual(['a accept', 'c accept']);
     expect(half.state.standing).toBeUndefined();
     expect(value(guardians.run(half, 'c'))).toBe('v');
   });
@@ -142,7 +142,7 @@ describe('two different cells', () => {
 
   it('that the owner signed under one ballot freeze the register, and all guardians get the proof', () => {
     const guardians = new Guardians();
-    const step = start({ ...opened(), highest: 9 }, read);
+    const step = start({ ...newProposer(), highest: 9 }, read);
     const [one, two] = guardians.replies(step, 'a', 'b') as [Reply, Reply];
     const half = deliverAnswer(step.state, lie(one, 'v'));
     const ended = deliverAnswer(half.state, lie(two, 'w'));
@@ -150,7 +150,7 @@ describe('two different cells', () => {
       kind: 'frozen',
       proof: { digests: ['1.1.v.m', '1.1.w.m'] },
     });
-    expect(sent(ended)).toEqual(['a freeze', 'b freeze', 'c freeze']);
+    expect(sentMessages(ended)).toEqual(['a freeze', 'b freeze', 'c freeze']);
     expect(ended.state.goal).toBeUndefined();
     const [freeze] = ended.effects.map(({ message }) => message) as [
       Extract<Ask<string, string>, { type: 'freeze' }>,
@@ -158,7 +158,7 @@ describe('two different cells', () => {
     const { proof } = freeze;
     const [frozen] = guardians.replies(ended, 'a') as [Reply];
     expect(frozen).toMatchObject({ type: 'frozen', proof });
-    const [state] = ready();
+    const [state] = readyProposer();
     const other = start(state, read).state;
     expect(deliverAnswer(other, frozen).outcome).toMatchObject({ kind: 'frozen' });
     expect(deliverAnswer(other, frozen).state).not.toHaveProperty('standing');
@@ -172,7 +172,7 @@ describe('two different cells', () => {
   it('that a guardian signed under one ballot freeze nothing, and the one that more other guardians have wins', () => {
     const four = setOf(1, 'a', 'b', 'c', 'd');
     const guardians = new Guardians(four);
-    const asked = start(opened('d', 'm', four), read);
+    const asked = start(newProposer('d', 'm', four), read);
     const promised = deliverAnswers(asked, guardians.replies(asked, 'a', 'b', 'd')).state;
     // Two writes under the one ballot that three have promised it.
     for (const [letter, ...to] of ['wdc', 'vab'])
@@ -183,31 +183,31 @@ describe('two different cells', () => {
         ),
         ...to,
       );
-    const step = start({ ...opened(owner, 'n', four), highest: 9 }, read);
+    const step = start({ ...newProposer(owner, 'n', four), highest: 9 }, read);
     const half = deliverAnswers(step, guardians.replies(step, 'd', 'c', 'a'));
-    expect([half.outcome, sent(half)]).toEqual([undefined, []]);
+    expect([half.outcome, sentMessages(half)]).toEqual([undefined, []]);
     const kept = deliverAnswers(half, guardians.replies(step, 'b'));
     expect(kept.effects[0]?.message).toMatchObject({ type: 'accept', digest: '1.1.v.' });
   });
 
   it('under different ballots are no equivocation, and the higher ballot wins', () => {
     const guardians = new Guardians();
-    const step = start({ ...opened(), highest: 9 }, read);
+    const step = start({ ...newProposer(), highest: 9 }, read);
     const [one, two] = guardians.replies(step, 'a', 'b') as [Reply, Reply];
     const half = deliverAnswer(step.state, lie(one, 'v'));
     const kept = deliverAnswer(half.state, two);
     expect(kept.outcome).toBeUndefined();
-    expect(sent(kept)).toEqual(['a accept', 'b accept', 'c accept']);
+    expect(sentMessages(kept)).toEqual(['a accept', 'b accept', 'c accept']);
     expect(kept.effects[0]?.message).toMatchObject({ body: { kind: 'keep' }, digest: '1.1.v.m' });
   });
 });
 
 describe('a late answer', () => {
   it('does not count as a vote for the same cell under a higher ballot', () => {
-    const [state, guardians] = ready();
+    const [state, guardians] = readyProposer();
     const step = start(state, write('v'));
     const votes = guardians.replies(step, 'a', 'b', 'c');
-    const heir = start({ ...opened('y', 'm'), highest: 5 }, read);
+    const heir = start({ ...newProposer('y', 'm'), highest: 5 }, read);
     const [one] = guardians.replies(heir, 'a');
     const others = ['b', 'c'].map((member) => new Guardians().replies(heir, member)[0] as Reply);
     const kept = deliverAnswers(heir, [one as Reply, others[0] as Reply]);
@@ -216,10 +216,10 @@ describe('a late answer', () => {
   });
 
   it('is ignored by a proposer in another phase', () => {
-    const [state, guardians] = ready();
+    const [state, guardians] = readyProposer();
     const step = start(state, write('v'));
     const votes = guardians.replies(step, 'a', 'b', 'c');
-    const reading = start({ ...opened(), highest: 5 }, read);
+    const reading = start({ ...newProposer(), highest: 5 }, read);
     expect(deliverAnswers(reading, votes)).toMatchObject({ state: reading.state, effects: [] });
     const promises = guardians.replies(reading, 'a', 'b', 'c');
     const writing = start(state, write('w'));
@@ -234,7 +234,7 @@ describe('a late answer', () => {
   });
 
   it('that refuses for a higher ballot of the same member counts only if another start used that ballot', () => {
-    const step = start(opened(), read);
+    const step = start(newProposer(), read);
     const refused = (member: string, bootNonce: string): Reply => ({
       owner,
       epoch: 1,

@@ -45,19 +45,19 @@ export function mayPropose(
 /** True if both sets have the same epoch and the same guardians, in any order. */
 export function sameSet(a: GuardianSet, b: GuardianSet): boolean {
   if (a.epoch !== b.epoch || a.members.length !== b.members.length) return false;
-  const isInOrder = a.members.every(
+  const isIdentical = a.members.every(
     ({ member, store }, at) => member === b.members[at]?.member && store === b.members[at].store,
   );
-  return isInOrder || setText(a) === setText(b);
+  return isIdentical || setText(a) === setText(b);
 }
 
 /** A set's canonical string: equal sets give equal strings. Cached for the lifetime of the set object. */
 export function setText(set: GuardianSet): string {
-  return getOrCompute(texts, set, newSetText);
+  return getOrCompute(texts, set, computeSetText);
 }
 
 /** `setText` without the cache, which would waste memory on long-lived sets that are rarely compared. */
-export function newSetText({ epoch, members }: GuardianSet): string {
+export function computeSetText({ epoch, members }: GuardianSet): string {
   return [`${epoch}`, ...members.map(guardianKey).sort()].join(' ');
 }
 

@@ -1,12 +1,12 @@
 /** How a proposer handles refusals: it sends the missing data, raises its ballot, or reports the register as frozen. */
 import type { Guardian } from '../estate/types.ts';
-import { believable, sameBallot } from './ballot.ts';
+import { capReportedCounter, sameBallot } from './ballot.ts';
 import type { Rules } from './cell.ts';
 import { isEquivocation } from './judgement.ts';
 import type { Answer, Equivocation } from './messages.ts';
 import type { ProposerEffect, ProposerState, ProposerStep } from './proposerState.ts';
 import { guardianKey, isGuardian, quorumOf } from './quorum.ts';
-import { buildAcceptRequest, finish, prepare, still, wholeOf } from './rounds.ts';
+import { buildAcceptRequest, finishGoal, noEffects, prepare, wholeCellBody } from './rounds.ts';
 
 type Refusal<V, C> = Extract<Answer<V, C>, { type: 'refused' }>;
 
@@ -27,25 +27,25 @@ export function onRefused<V, C>(
   answer: Refusal<V, C>,
 ): ProposerStep<V, C> {
   const { phase, owner, set, seed } = state;
-  if (!isAbout(phase, answer)) return still(state);
+  if (!isForCurrentRound(phase, answer)) return noEffects(state);
   const { because, guardian, promised } = answer;
   const send = (message: ProposerEffect<V, C>['message']): ProposerStep<V, C> => ({
     state,
     effects: [{ type: 'send', to: guardian.member, message }],
   });
-  if (isHelp(because) && hasAnswered(state, guardian)) return still(state);
+  if (isMissingData(because) && hasAnswered(state, guardian)) return noEffects(state);
   const key = guardianKey(guardian);
   if (because === 'lacks' && phase.kind === 'accepting') {
-    return send(buildAcceptRequest(rules, state, phase, wholeOf(phase)));
+    return send(buildAcceptRequest(rules, state, phase, wholeCellBody(phase)));
   }
   if (because === 'unseeded' && seed !== undefined && isGuardian(set, guardian)) {
-    if (state.helped?.[key] !== undefined) return still(state);
+    if (state.helped?.[key] !== undefined) return noEffects(state);
     const step = send({ owner, epoch: set.epoch, type: 'seed', seed });
-    return { ...step, state: helping(state, key, 'seeded') };
+    return { ...step, state: withSeedProgress(state, key, 'seeded') };
   }
-  if (because !== 'promised' && because !== 'nonce') return still(state);
+  if (because !== 'promised' && because !== 'nonce') return noEffects(state);
   if (promised.proposer === state.member && promised.bootNonce === state.bootNonce) {
-    return still(state);
+    return noEffects(state);
   }
   return onOutbid(rules, state, key, promised.counter);
 }
@@ -54,19 +54,19 @@ export function onRefused<V, C>(
  * Notes that a guardian was sent the seed, or the request again. This prevents an endless exchange with a clone of the
  * guardian that stays unseeded.
  */
-export function helping<V, C>(
+export function withSeedProgress<V, C>(
   state: ProposerState<V, C>,
   key: string,
-  how: 'seeded' | 'asked',
+  progress: 'seeded' | 'asked',
 ): ProposerState<V, C> {
-  return { ...state, helped: { ...state.helped, [key]: how } };
+  return { ...state, helped: { ...state.helped, [key]: progress } };
 }
 
-function isHelp(because: Refusal<unknown, unknown>['because']): boolean {
+function isMissingData(because: Refusal<unknown, unknown>['because']): boolean {
   return because === 'lacks' || because === 'unseeded';
 }
 
-function isAbout<V, C>(
+function isForCurrentRound<V, C>(
   phase: ProposerState<V, C>['phase'],
   { of, ballot }: Refusal<V, C>,
 ): boolean {
@@ -78,7 +78,7 @@ function isAbout<V, C>(
  * Handles a guardian that refused in favour of another proposer. Once a quorum is impossible, the proposer retries with
  * a higher ballot: immediately the first time, and later after a timeout.
  *
- * A counter that two guardians have reached is adopted without the cap of `believable`. Otherwise a Byzantine guardian
+ * A counter that two guardians have reached is adopted without the cap of `capReportedCounter`. Otherwise a Byzantine guardian
  * could raise the counters a thousand times, and the owner would need hours to catch up.
  */
 function onOutbid<V, C>(
@@ -88,14 +88,18 @@ function onOutbid<V, C>(
   counter: number,
 ): ProposerStep<V, C> {
   const { phase, set } = state;
-  if (phase.kind !== 'preparing' && phase.kind !== 'accepting') return still(state);
-  if (phase.outbid.includes(key)) return still(state);
+  if (phase.kind !== 'preparing' && phase.kind !== 'accepting') return noEffects(state);
+  if (phase.outbid.includes(key)) return noEffects(state);
   const outbid = [...phase.outbid, key];
-  const named = [...(phase.named ?? []), counter].sort((one, other) => other - one);
-  const highest = Math.max(state.highest, believable(state.highest, counter), named[1] ?? 0);
-  const next = { ...state, highest, phase: { ...phase, outbid, named } };
-  if (outbid.length <= set.members.length - quorumOf(set)) return still(next);
-  if (state.tries > 0) return still({ ...next, phase: { kind: 'waiting' } });
+  const reportedCounters = [...(phase.named ?? []), counter].sort((one, other) => other - one);
+  const highest = Math.max(
+    state.highest,
+    capReportedCounter(state.highest, counter),
+    reportedCounters[1] ?? 0,
+  );
+  const next = { ...state, highest, phase: { ...phase, outbid, named: reportedCounters } };
+  if (outbid.length <= set.members.length - quorumOf(set)) return noEffects(next);
+  if (state.tries > 0) return noEffects({ ...next, phase: { kind: 'waiting' } });
   return prepare(rules, { ...next, tries: 1 });
 }
 
@@ -107,9 +111,9 @@ export function onFrozen<V, C>(
 ): ProposerStep<V, C> {
   const { owner, set } = state;
   const { epoch } = set;
-  if (!isEquivocation(rules, owner, epoch, proof)) return still(state);
+  if (!isEquivocation(rules, owner, epoch, proof)) return noEffects(state);
   const message = { owner, epoch, type: 'freeze' as const, proof };
   const effects = set.members.map(({ member }) => ({ type: 'send' as const, to: member, message }));
-  const { standing: _, ...bare } = state;
-  return { ...finish(bare, { kind: 'frozen', proof }), effects };
+  const { standing: _, ...resetState } = state;
+  return { ...finishGoal(resetState, { kind: 'frozen', proof }), effects };
 }

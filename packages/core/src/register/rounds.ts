@@ -16,18 +16,18 @@ import type {
 import { guardianKey } from './quorum.ts';
 import type { Ballot } from './types.ts';
 
-type Accepting<V, C> = Extract<Phase<V, C>, { kind: 'accepting' }>;
+type AcceptingPhase<V, C> = Extract<Phase<V, C>, { kind: 'accepting' }>;
 
 /** Builds the request to a guardian for the proposer's current phase. Returns undefined if the phase has no request. */
 function buildRequest<V, C>(rules: Rules<V, C>, state: ProposerState<V, C>): Ask<V, C> | undefined {
   const { owner, set, phase, seed } = state;
-  const about = { owner, epoch: set.epoch };
+  const header = { owner, epoch: set.epoch };
   switch (phase.kind) {
     case 'enlisting':
       return { owner, epoch: phase.next.epoch, type: 'enlist', set: phase.next, previous: set };
     case 'preparing':
       return {
-        ...about,
+        ...header,
         type: 'prepare',
         ballot: phase.ballot,
         has: state.current?.digest ?? '',
@@ -35,7 +35,7 @@ function buildRequest<V, C>(rules: Rules<V, C>, state: ProposerState<V, C>): Ask
     case 'accepting':
       return buildAcceptRequest(rules, state, phase, phase.body);
     case 'seeding':
-      return seed && { ...about, type: 'seed', seed };
+      return seed && { ...header, type: 'seed', seed };
     default:
       return undefined;
   }
@@ -45,27 +45,27 @@ function buildRequest<V, C>(rules: Rules<V, C>, state: ProposerState<V, C>): Ask
 export function buildAcceptRequest<V, C>(
   rules: Rules<V, C>,
   state: ProposerState<V, C>,
-  { held: { ballot, digest } }: Accepting<V, C>,
+  { held: { ballot, digest } }: AcceptingPhase<V, C>,
   body: Body<V, C>,
 ): Ask<V, C> {
   const { owner, set, basis } = state;
   const { epoch } = set;
   const signature = rules.sign({ kind: 'proposal', owner, epoch, ballot, digest });
-  const about = { owner, epoch, type: 'accept', ballot, digest, signature } as const;
-  return { ...about, body: basis === undefined ? body : { ...body, basis } };
+  const header = { owner, epoch, type: 'accept', ballot, digest, signature } as const;
+  return { ...header, body: basis === undefined ? body : { ...body, basis } };
 }
 
 /**
  * The request body for a guardian that lacks the parent cell. The owner sends the proposed cell. Other proposers send
  * the parent and the step, so that the guardian can verify the change.
  */
-export function wholeOf<V, C>({ held, body, parent }: Accepting<V, C>): Body<V, C> {
+export function wholeCellBody<V, C>({ held, body, parent }: AcceptingPhase<V, C>): Body<V, C> {
   if (body.kind !== 'step' || parent === undefined) return { kind: 'whole', cell: held.cell };
   return { kind: 'whole', cell: parent, step: body.step };
 }
 
 /** The guardians that this phase talks to. */
-export function audience<V, C>({ set, phase }: ProposerState<V, C>): readonly Guardian[] {
+export function phaseRecipients<V, C>({ set, phase }: ProposerState<V, C>): readonly Guardian[] {
   return phase.kind === 'enlisting' ? phase.next.members : set.members;
 }
 
@@ -73,18 +73,18 @@ export function audience<V, C>({ set, phase }: ProposerState<V, C>): readonly Gu
 export function sendRequests<V, C>(
   rules: Rules<V, C>,
   state: ProposerState<V, C>,
-  guardians: readonly Guardian[] = audience(state),
+  guardians: readonly Guardian[] = phaseRecipients(state),
 ): ProposerStep<V, C> {
   const message = buildRequest(rules, state);
   if (message === undefined) return { state, effects: [] };
-  const done = answered(state.phase);
+  const answeredKeys = answeredGuardians(state.phase);
   const effects = guardians
-    .filter((guardian) => !done.includes(guardianKey(guardian)))
+    .filter((guardian) => !answeredKeys.includes(guardianKey(guardian)))
     .map((guardian): ProposerEffect<V, C> => ({ type: 'send', to: guardian.member, message }));
   return { state, effects };
 }
 
-function answered<V, C>(phase: Phase<V, C>): readonly string[] {
+function answeredGuardians<V, C>(phase: Phase<V, C>): readonly string[] {
   switch (phase.kind) {
     case 'enlisting':
       return phase.ready;
@@ -113,19 +113,19 @@ export function prepare<V, C>(
 export function repropose<V, C>(
   rules: Rules<V, C>,
   state: ProposerState<V, C>,
-  held: DecidedCell<V>,
+  proposal: DecidedCell<V>,
   verdict: Verdict,
 ): ProposerStep<V, C> {
   if (state.goal?.kind === 'read' && state.goal.sendsValue)
-    return accept(rules, state, held, { kind: 'whole', cell: held.cell }, verdict);
-  return accept(rules, state, held, { kind: 'keep' }, verdict);
+    return startAccept(rules, state, proposal, { kind: 'whole', cell: proposal.cell }, verdict);
+  return startAccept(rules, state, proposal, { kind: 'keep' }, verdict);
 }
 
 /**
  * Proposes the result of applying `step` to `parent`. Deciding it also confirms `parent`. Returns undefined if the step
  * does not apply.
  */
-export function advance<V, C>(
+export function proposeStep<V, C>(
   rules: Rules<V, C>,
   state: ProposerState<V, C>,
   ballot: Ballot,
@@ -137,24 +137,31 @@ export function advance<V, C>(
   const digest = rules.digest(state.owner, state.set.epoch, cell);
   const { goal } = state;
   const sent = { digest, version: cell.version, mark: cell.mark };
-  const known = goal?.kind === 'write' ? { ...state, goal: { ...goal, sent } } : state;
+  const nextState = goal?.kind === 'write' ? { ...state, goal: { ...goal, sent } } : state;
   const body: Body<V, C> = { kind: 'step', parent: parent.digest, step };
   const from = state.member === state.owner ? undefined : parent.cell;
-  return accept(rules, known, { ballot, digest, cell }, body, 'decided', from);
+  return startAccept(rules, nextState, { ballot, digest, cell }, body, 'decided', from);
 }
 
-function accept<V, C>(
+function startAccept<V, C>(
   rules: Rules<V, C>,
   { standing: _, helped: __, ...state }: ProposerState<V, C>,
-  held: DecidedCell<V>,
+  proposal: DecidedCell<V>,
   body: Body<V, C>,
   verdict: Verdict,
   parent?: Cell<V>,
 ): ProposerStep<V, C> {
-  const bare = { kind: 'accepting' as const, held, body, votes: {}, outbid: [], verdict };
+  const phase = {
+    kind: 'accepting' as const,
+    held: proposal,
+    body,
+    votes: {},
+    outbid: [],
+    verdict,
+  };
   return sendRequests(rules, {
     ...state,
-    phase: parent === undefined ? bare : { ...bare, parent },
+    phase: parent === undefined ? phase : { ...phase, parent },
   });
 }
 
@@ -162,30 +169,30 @@ function accept<V, C>(
  * Handles a cell that a quorum has accepted. After a reconfiguration, the proposer continues with the next guardians.
  * Any other cell ends the goal.
  */
-export function decided<V, C>(
+export function onDecided<V, C>(
   rules: Rules<V, C>,
   state: ProposerState<V, C>,
-  { held, votes, verdict }: Accepting<V, C>,
+  { held, votes, verdict }: AcceptingPhase<V, C>,
 ): ProposerStep<V, C> {
-  const standing = nextBallot(held.ballot);
-  const highest = Math.max(state.highest, standing.counter);
+  const promisedBallot = nextBallot(held.ballot);
+  const highest = Math.max(state.highest, promisedBallot.counter);
   if (held.cell.next !== undefined) {
     const { ballot, cell: stop } = held;
     const seed = { from: state.set, stop, ballot, votes: Object.values(votes) };
-    return seedNext(rules, { ...state, highest }, seed);
+    return seedNextGuardians(rules, { ...state, highest }, seed);
   }
   const value = { ...held, votes: Object.values(votes) };
-  const known = { ...state, highest, standing, current: held };
+  const nextState = { ...state, highest, standing: promisedBallot, current: held };
   const isOwner = state.member === state.owner;
   const basis = { kind: 'votes' as const, votes: value.votes };
-  return finish(isOwner ? known : { ...known, basis, seen: { proven: value } }, {
+  return finishGoal(isOwner ? nextState : { ...nextState, basis, seen: { proven: value } }, {
     kind: verdict,
     value,
   });
 }
 
 /** Enters the next epoch after a decided reconfiguration, and sends the seed to each new guardian. */
-export function seedNext<V, C>(
+export function seedNextGuardians<V, C>(
   rules: Rules<V, C>,
   { standing: _, current: __, stops: ___, seen: ____, ...state }: ProposerState<V, C>,
   seed: Seed<V>,
@@ -196,7 +203,7 @@ export function seedNext<V, C>(
 }
 
 /** Ends the proposer's current read, write or change of guardians with an outcome. */
-export function finish<V, C>(
+export function finishGoal<V, C>(
   { goal: _, helped: __, ...state }: ProposerState<V, C>,
   outcome: ProposerOutcome<V>,
 ): ProposerStep<V, C> {
@@ -204,6 +211,6 @@ export function finish<V, C>(
 }
 
 /** A step without effects. */
-export function still<V, C>(state: ProposerState<V, C>): ProposerStep<V, C> {
+export function noEffects<V, C>(state: ProposerState<V, C>): ProposerStep<V, C> {
   return { state, effects: [] };
 }

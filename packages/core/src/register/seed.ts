@@ -21,9 +21,9 @@ export function isDecided(
   { owner, set, ballot, digest }: Claim,
   votes: readonly Vote[],
 ): boolean {
-  const counted = new Set<string>();
+  const validVoters = new Set<string>();
   for (const { guardian, signature } of votes) {
-    if (counted.has(guardianKey(guardian)) || !isGuardian(set, guardian)) continue;
+    if (validVoters.has(guardianKey(guardian)) || !isGuardian(set, guardian)) continue;
     const statement: Statement = {
       kind: 'vote',
       owner,
@@ -32,9 +32,9 @@ export function isDecided(
       digest,
       guardian,
     };
-    if (verify(guardian.member, statement, signature)) counted.add(guardianKey(guardian));
+    if (verify(guardian.member, statement, signature)) validVoters.add(guardianKey(guardian));
   }
-  return counted.size >= quorumOf(set);
+  return validVoters.size >= quorumOf(set);
 }
 
 /** True if the seed proves that the guardians in `from` decided its reconfiguration, which names the next guardians. */
@@ -63,8 +63,9 @@ export function provenStop<V, C>(
   stops: readonly StopProof[],
 ): Seed<V> | undefined {
   for (const { digest, ballot, votes, next } of stops) {
-    const stop = successor(rules, cell, { changes: [], mark: cell.mark, next }) ?? cell;
-    if (rules.digest(owner, from.epoch, stop) === digest) return { from, stop, ballot, votes };
+    const reconfiguration = successor(rules, cell, { changes: [], mark: cell.mark, next }) ?? cell;
+    if (rules.digest(owner, from.epoch, reconfiguration) === digest)
+      return { from, stop: reconfiguration, ballot, votes };
   }
   return undefined;
 }

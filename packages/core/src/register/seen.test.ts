@@ -1,16 +1,16 @@
 // What a guardian remembers of a register as a proposer, and uses when no other guardian reports it.
 import { describe, expect, it } from 'vitest';
-import { foundedOn } from './choice.ts';
+import { verifyBasis } from './choice.ts';
 import { openProposer } from './proposer.ts';
 import {
   deliverAnswers,
   Guardians,
-  opened,
+  newProposer,
   owner,
   read,
   rulesOf,
   type Step,
-  sent,
+  sentMessages,
   setOf,
   start,
   write,
@@ -22,7 +22,7 @@ const four = setOf(1, 'a', 'b', 'c', 'd');
 describe('a guardian that remembers that its proposal was decided', () => {
   const guardians = new Guardians(four);
   const past = new Guardians(four);
-  const { outcome } = guardians.run(start(opened('d', 'n', four), write('v')), 'a', 'b', 'd');
+  const { outcome } = guardians.run(start(newProposer('d', 'n', four), write('v')), 'a', 'b', 'd');
   const value = outcome?.kind === 'decided' ? outcome.value : undefined;
   const votes = value?.votes ?? [];
   const proven = value && { ...value, votes };
@@ -43,7 +43,7 @@ describe('a guardian that remembers that its proposal was decided', () => {
     expect(guardians.replies(goesOn(proven), 'c')).toMatchObject([
       { type: 'refused', because: 'lacks' },
     ]);
-    expect(sent(goesOn(undefined))).toEqual([]);
+    expect(sentMessages(goesOn(undefined))).toEqual([]);
   });
 
   it("convinces other guardians only with a quorum's votes for that cell", () => {
@@ -52,7 +52,7 @@ describe('a guardian that remembers that its proposal was decided', () => {
     if (basis?.kind !== 'promises' || basis.proven === undefined) throw new Error('no proof');
     const { held } = step.state.phase as { readonly held: { readonly ballot: Ballot } };
     const believes = (of: Partial<Proof>, digest = '1.1.v.'): boolean =>
-      foundedOn(rulesOf('c'), { owner, set: four }, held.ballot, digest, {
+      verifyBasis(rulesOf('c'), { owner, set: four }, held.ballot, digest, {
         ...basis,
         proven: { ...(basis.proven as Proof), ...of },
       }) !== undefined;
@@ -66,7 +66,7 @@ describe('a guardian that remembers that its proposal was decided', () => {
 // `d` decided a write with `a` and `c`. `a` reads it and proposes it again, which reaches no other guardian. Then `d` is rolled back.
 it('a guardian continues from a cell that it read and proposed again, even if only its own store still reports it', () => {
   const [guardians, past] = [new Guardians(four), new Guardians(four)];
-  guardians.run(start(opened('d', 'n', four), write('v')), 'a', 'c', 'd');
+  guardians.run(start(newProposer('d', 'n', four), write('v')), 'a', 'c', 'd');
   const asked = start(openProposer<string, string>(owner, 'a', 'm', four, 9), read);
   const shown = deliverAnswers(asked, guardians.replies(asked, 'a', 'c', 'd'));
   deliverAnswers(shown, guardians.replies(shown, 'a'));

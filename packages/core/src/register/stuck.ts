@@ -16,7 +16,7 @@ import { type Override, type OverrideBody, overrideBytes } from './override.ts';
 const stuckTag = utf8('hedgerow/stuck-signature/1\n');
 
 /** The register's owner, the epoch that is to end, and the owner's store id. */
-type Place = Omit<Stuck, 'signature'>;
+type StuckFields = Omit<Stuck, 'signature'>;
 
 /** A member's signed statement that its register has lost its quorum in this epoch. */
 export interface Stuck {
@@ -31,10 +31,10 @@ export interface Stuck {
 export function signStuck(
   network: NetworkId,
   signer: Signer,
-  { epoch, store }: Omit<Place, 'member'>,
+  { epoch, store }: Omit<StuckFields, 'member'>,
 ): Stuck {
-  const place = { member: signer.member, epoch, store };
-  return { ...place, signature: signer.sign(stuckBytes(network, place)) };
+  const fields = { member: signer.member, epoch, store };
+  return { ...fields, signature: signer.sign(stuckBytes(network, fields)) };
 }
 
 /** True if the member that the statement names signed it. */
@@ -42,7 +42,7 @@ export function isStuckSigned(network: NetworkId, verify: Verify, stuck: Stuck):
   return verify(stuck.member, stuckBytes(network, stuck), stuck.signature);
 }
 
-function stuckBytes(network: NetworkId, { member, epoch, store }: Place): Uint8Array {
+function stuckBytes(network: NetworkId, { member, epoch, store }: StuckFields): Uint8Array {
   return concat(stuckTag, encode([network, member, epoch, store]));
 }
 
@@ -58,7 +58,7 @@ export function consented(stuck: Stuck, signature: Uint8Array, order: GiveUpOrde
   return { kind: 'override', ...selfOverrideBody(stuck), order, signature };
 }
 
-function selfOverrideBody({ member, epoch, store }: Place): OverrideBody {
+function selfOverrideBody({ member, epoch, store }: StuckFields): OverrideBody {
   const next = { epoch: epoch + 1, members: [{ member, store }] };
   return { owner: member, epoch, heir: member, records: merkleRoot([]), next };
 }

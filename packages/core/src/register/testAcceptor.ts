@@ -47,22 +47,22 @@ export function initialState(): State {
 }
 
 /** Asks for a promise. */
-export function prepare(at: Ballot): Ask<string, Letter> {
-  return { owner: 'x', epoch: 1, type: 'prepare', ballot: at, has: '' };
+export function prepare(roundBallot: Ballot): Ask<string, Letter> {
+  return { owner: 'x', epoch: 1, type: 'prepare', ballot: roundBallot, has: '' };
 }
 
 /**
  * Builds a justification from the test guardian's promise, which reports the cell of `digest`. The owner needs none.
  */
-export function basis(digest: string, under: Ballot = seedBallot): Basis {
+export function basis(digest: string, acceptedBallot: Ballot = seedBallot): Basis {
   const signature = Uint8Array.of(1);
-  const accepted = { ballot: under, digest, signature };
+  const accepted = { ballot: acceptedBallot, digest, signature };
   return { kind: 'promises', readings: [{ guardian, accepted, signature }] };
 }
 
 /** Builds an accept request that appends one letter to the value. */
 export function accept(
-  at: Ballot,
+  roundBallot: Ballot,
   letter: string,
   parent = '1.0.',
   after = `1.1.${letter}`,
@@ -70,7 +70,15 @@ export function accept(
   const step = { changes: [{ letter }], mark: '' };
   const body = { kind: 'step' as const, parent, step, basis: basis(parent) };
   const signature = Uint8Array.of(1);
-  return { owner: 'x', epoch: 1, type: 'accept', ballot: at, digest: after, signature, body };
+  return {
+    owner: 'x',
+    epoch: 1,
+    type: 'accept',
+    ballot: roundBallot,
+    digest: after,
+    signature,
+    body,
+  };
 }
 
 /** Applies one input, and returns the acceptor's new state and effects. */
@@ -92,7 +100,7 @@ export function deliver(
 }
 
 /** Delivers one request, and completes any disk write that it causes. */
-export function answered(
+export function deliverAndPersist(
   state: State,
   message: Ask<string, Letter>,
   from = 'x',

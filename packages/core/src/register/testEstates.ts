@@ -51,14 +51,18 @@ export class Cluster {
     first: ProposerStep<Estate, Change>,
   ): ProposerStep<Estate, Change> & { readonly state: ProposerState<Estate, Change> } {
     let step = first;
-    const posts = [...first.effects];
+    const queue = [...first.effects];
     let outcome = first.outcome;
-    for (let post = posts.shift(); post !== undefined; post = posts.shift()) {
-      this.requests.push({ to: post.to, ask: post.message });
-      for (const answer of this.answers(member, post.to, post.message)) {
-        step = proposerStep(rulesOf(member), step.state, { type: 'answer', from: post.to, answer });
+    for (let effect = queue.shift(); effect !== undefined; effect = queue.shift()) {
+      this.requests.push({ to: effect.to, ask: effect.message });
+      for (const answer of this.answers(member, effect.to, effect.message)) {
+        step = proposerStep(rulesOf(member), step.state, {
+          type: 'answer',
+          from: effect.to,
+          answer,
+        });
         outcome ??= step.outcome;
-        posts.push(...step.effects);
+        queue.push(...step.effects);
       }
     }
     return outcome === undefined ? step : { ...step, outcome };
@@ -89,7 +93,7 @@ export class Cluster {
 }
 
 /** Returns an estate that has one whole pool in reserve. */
-export function firstOne(): Estate {
+export function initialEstate(): Estate {
   return firstEstate(owner, [
     { pool: 'p', prefix: '10.0.0.0/24', version: 1, record: '1'.repeat(64), use: 'reserve' },
   ]);
@@ -101,7 +105,7 @@ export function commit(index: number): Change {
 }
 
 /** Sets up the owner `x` with four other guardians, which have already promised its next ballot. */
-export function grown(estate: Estate = firstOne()): {
+export function withFourGuardians(estate: Estate = initialEstate()): {
   cluster: Cluster;
   state: ProposerState<Estate, Change>;
 } {
@@ -109,9 +113,10 @@ export function grown(estate: Estate = firstOne()): {
   let state = openProposer<Estate, Change>(owner, owner, 'n', setOf(1, owner));
   for (const next of [setOf(2, owner, 'a', 'b'), setOf(3, 'a', 'b', 'c', 'd')]) {
     const goal: Goal<Change> = { kind: 'move', next };
-    const moved = cluster.run(owner, propose(rulesOf(owner), state, goal));
-    if (moved.outcome?.kind !== 'decided') throw new Error(`the move ended ${moved.outcome?.kind}`);
-    state = moved.state;
+    const reconfigured = cluster.run(owner, propose(rulesOf(owner), state, goal));
+    if (reconfigured.outcome?.kind !== 'decided')
+      throw new Error(`the move ended ${reconfigured.outcome?.kind}`);
+    state = reconfigured.state;
   }
   cluster.requests = [];
   return { cluster, state };

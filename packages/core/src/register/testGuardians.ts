@@ -30,11 +30,11 @@ export type Reply = Answer<string, string>;
 /** The owner of the register under test. */
 export const owner = 'x';
 /** The register's initial cell. */
-export const first: Cell<string> = { version: 0, mark: '', value: '' };
+export const initialCell: Cell<string> = { version: 0, mark: '', value: '' };
 
 /** Values are words, a change adds a letter; `!` does not apply. Signatures name signer and statement. */
 export function rulesOf(member: string): Rules<string, string> {
-  const sealed = (signer: string, statement: unknown): Uint8Array =>
+  const fakeSignature = (signer: string, statement: unknown): Uint8Array =>
     utf8(`${signer} ${JSON.stringify(statement)}`);
   return {
     apply: (value, letter) => (letter === '!' ? undefined : value + letter),
@@ -42,8 +42,9 @@ export function rulesOf(member: string): Rules<string, string> {
     move: (value, to) => `${value}|${to.epoch}`,
     digest: (_, epoch, { version, value, mark, next }) =>
       `${epoch}.${version}.${value}.${mark}${next === undefined ? '' : '.stop'}`,
-    sign: (statement) => sealed(member, statement),
-    verify: (signer, statement, signature) => equalBytes(sealed(signer, statement), signature),
+    sign: (statement) => fakeSignature(member, statement),
+    verify: (signer, statement, signature) =>
+      equalBytes(fakeSignature(signer, statement), signature),
   };
 }
 
@@ -53,16 +54,21 @@ export function setOf(epoch: number, ...members: readonly string[]): GuardianSet
 }
 
 /** The guardians of epoch 1. */
-export const three: GuardianSet = setOf(1, 'a', 'b', 'c');
+export const threeGuardians: GuardianSet = setOf(1, 'a', 'b', 'c');
 
 /** Guardians with disks that never fail. */
 export class Guardians {
   private readonly records = new Map<string, AcceptorRecord<string, string>>();
 
-  constructor(set: GuardianSet = three) {
+  constructor(set: GuardianSet = threeGuardians) {
     for (const guardian of set.members) {
-      const digest = rulesOf(owner).digest(owner, set.epoch, first);
-      const accepted = { ballot: seedBallot, digest, signature: new Uint8Array(0), cell: first };
+      const digest = rulesOf(owner).digest(owner, set.epoch, initialCell);
+      const accepted = {
+        ballot: seedBallot,
+        digest,
+        signature: new Uint8Array(0),
+        cell: initialCell,
+      };
       const initialRecord = {
         owner,
         guardian,
@@ -94,21 +100,21 @@ export class Guardians {
     return effects.find((each) => each.type === 'send')?.message as Reply;
   }
 
-  /** Returns the answers of the guardians in `of` to the messages of a step. */
-  replies(step: Step, ...of: readonly string[]): readonly Reply[] {
+  /** Returns the answers of the guardians in `members` to the messages of a step. */
+  replies(step: Step, ...members: readonly string[]): readonly Reply[] {
     return step.effects
-      .filter(({ to }) => of.includes(to))
+      .filter(({ to }) => members.includes(to))
       .map(({ to, message }) => this.answer(step.state.member, to, message));
   }
 
-  /** Exchanges messages with the guardians in `of` until none are left, or the goal has ended. */
-  run(from: Step, ...of: readonly string[]): Step {
+  /** Exchanges messages with the guardians in `members` until none are left, or the goal has ended. */
+  run(from: Step, ...members: readonly string[]): Step {
     let step = from;
-    const waiting = [...this.replies(step, ...of)];
+    const waiting = [...this.replies(step, ...members)];
     for (let next = waiting.shift(); next !== undefined; next = waiting.shift()) {
       if (step.outcome !== undefined) break;
       step = deliverAnswer(step.state, next);
-      waiting.push(...this.replies(step, ...of));
+      waiting.push(...this.replies(step, ...members));
     }
     return step;
   }
@@ -139,10 +145,10 @@ export function start(state: State, goal: Goal<string>): Step {
 }
 
 /** Creates a proposer that knows only the set of guardians. */
-export function opened(
+export function newProposer(
   member: string = owner,
   bootNonce: string = 'n',
-  set: GuardianSet = three,
+  set: GuardianSet = threeGuardians,
 ): State {
   return openProposer<string, string>(owner, member, bootNonce, set);
 }
@@ -157,13 +163,13 @@ export const write = (changes: string, base?: string): Goal<string> => ({
 });
 
 /** Returns a proposer that has already read the register, and its guardians. */
-export function ready(member: string = owner): readonly [State, Guardians] {
+export function readyProposer(member: string = owner): readonly [State, Guardians] {
   const guardians = new Guardians();
-  return [guardians.run(start(opened(member), read), 'a', 'b', 'c').state, guardians];
+  return [guardians.run(start(newProposer(member), read), 'a', 'b', 'c').state, guardians];
 }
 
 /** Describes each message of a step, with its recipient, as a short string. */
-export const sent = (step: Step): readonly string[] =>
+export const sentMessages = (step: Step): readonly string[] =>
   step.effects.map(({ to, message }) => `${to} ${message.type}`);
 /** Returns the register value with which a goal ended. */
 export const value = (step: Step): unknown =>

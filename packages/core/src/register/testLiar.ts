@@ -1,6 +1,6 @@
 // A Byzantine guardian for randomized tests, which forges anything that its own key can sign. It remembers all
 // messages, and builds from them promises and proposals that look as genuine as possible.
-import { foundedOn, promiseStatement } from './choice.ts';
+import { promiseStatement, verifyBasis } from './choice.ts';
 import type {
   Accepted,
   Answer,
@@ -13,10 +13,10 @@ import type {
   Proposal,
   Reading,
 } from './index.ts';
-import { first, type Guardians, owner, rulesOf, setOf } from './testGuardians.ts';
+import { type Guardians, initialCell, owner, rulesOf, setOf } from './testGuardians.ts';
 
 /** The source of a test's random choices. */
-export interface Draw {
+export interface RandomSource {
   /** True with this probability. */
   readonly chance: (probability: number) => boolean;
   readonly below: (limit: number) => number;
@@ -34,13 +34,13 @@ interface PrepareRound {
 export class ByzantineGuardian {
   readonly #guardians: Guardians;
   readonly #names: readonly string[];
-  readonly #draw: Draw;
+  readonly #draw: RandomSource;
   readonly #rules = rulesOf('d');
   readonly #rounds: [PrepareRound, ...PrepareRound[]];
   #highest = 1;
   /** The cells that this guardian has seen or invented. */
   readonly cells: [Cell<string>, ...Cell<string>[]] = [
-    first,
+    initialCell,
     { version: 9, mark: '', value: 'lie' },
   ];
   /** The proposals of other members that this guardian has seen. */
@@ -49,7 +49,7 @@ export class ByzantineGuardian {
   readonly proofs: Proof[] = [];
 
   /** Creates the Byzantine guardian, whose member id is always `d`. */
-  constructor(guardians: Guardians, names: readonly string[], draw: Draw) {
+  constructor(guardians: Guardians, names: readonly string[], draw: RandomSource) {
     this.#guardians = guardians;
     this.#names = names;
     this.#draw = draw;
@@ -64,7 +64,7 @@ export class ByzantineGuardian {
       const cell = this.#draw.pick(this.cells);
       const body = { kind: 'whole' as const, cell, basis: this.#basis(ballot) };
       const request = {
-        ...this.#signed(ballot, cell),
+        ...this.#signProposal(ballot, cell),
         owner,
         epoch: 1,
         type: 'accept',
@@ -78,7 +78,9 @@ export class ByzantineGuardian {
   promise({ ballot }: Ask<string, string> & { readonly type: 'prepare' }): Answer<string, string> {
     this.#observeBallot(ballot);
     const guardian = { member: 'd', store: 'sd' };
-    const accepted = this.#draw.chance(0.5) ? this.#grounded() : this.#invented(ballot);
+    const accepted = this.#draw.chance(0.5)
+      ? this.#forgeJustified()
+      : this.#forgeUnjustified(ballot);
     const signature = this.#rules.sign(promiseStatement(owner, 1, ballot, { guardian, accepted }));
     return { owner, epoch: 1, type: 'promise', ballot, guardian, accepted, signature };
   }
@@ -108,23 +110,23 @@ export class ByzantineGuardian {
   }
 
   /** Builds a cell with a justification from promises that this guardian received, or claims to have received. */
-  #grounded(): Accepted<string, string> {
+  #forgeJustified(): Accepted<string, string> {
     const { ballot } = this.#draw.pick(this.#rounds);
     const basis = this.#basis(ballot);
     const set = setOf(1, ...this.#names);
     const from = (cell: Cell<string>): Ballot | undefined =>
-      foundedOn(this.#rules, { owner, set }, ballot, this.#digest(cell), basis);
+      verifyBasis(this.#rules, { owner, set }, ballot, this.#digest(cell), basis);
     const start =
       this.cells.find((cell) => from(cell) !== undefined) ?? this.#draw.pick(this.cells);
     const { version, mark, value } = start;
     const step = { changes: ['L'], mark };
-    const isMade = this.#draw.chance(0.5);
-    const cell = isMade ? { version: version + 1, mark, value: `${value}L` } : start;
-    const justification: Grounds<string, string> = isMade
+    const hasStep = this.#draw.chance(0.5);
+    const cell = hasStep ? { version: version + 1, mark, value: `${value}L` } : start;
+    const justification: Grounds<string, string> = hasStep
       ? { basis, made: { of: start, step } }
       : { basis };
     return {
-      ...this.#signed(ballot, cell),
+      ...this.#signProposal(ballot, cell),
       cell,
       from: from(start) ?? ballot,
       grounds: justification,
@@ -132,35 +134,39 @@ export class ByzantineGuardian {
   }
 
   /** Invents an arbitrary cell, as if it had been proposed a moment ago. */
-  #invented(before: Ballot): Accepted<string, string> {
+  #forgeUnjustified(before: Ballot): Accepted<string, string> {
     const ballot = { ...this.#rounds[0].ballot, counter: Math.max(1, before.counter - 1) };
     const cell = this.#draw.pick(this.cells);
-    return { ...this.#signed(ballot, cell), cell, from: this.#draw.pick(this.#ballots(ballot)) };
+    return {
+      ...this.#signProposal(ballot, cell),
+      cell,
+      from: this.#draw.pick(this.#ballots(ballot)),
+    };
   }
 
   #basis(ballot: Ballot): Basis {
-    const readings = this.#readings(ballot);
+    const signedPromises = this.#signedPromises(ballot);
     const { ballot: earlier } = this.#draw.pick(this.#rounds);
     const [proof] = this.proofs.toReversed();
     return {
       kind: 'promises',
-      readings,
+      readings: signedPromises,
       ...(proof !== undefined && this.#draw.chance(0.4) ? { proven: proof } : {}),
       ...(this.#draw.chance(0.4)
-        ? { shown: { ballot: earlier, readings: this.#readings(earlier) } }
+        ? { shown: { ballot: earlier, readings: this.#signedPromises(earlier) } }
         : {}),
     };
   }
 
   /** Returns the other guardians' promises for a ballot, with an arbitrary one of this guardian. */
-  #readings(ballot: Ballot): readonly Reading[] {
+  #signedPromises(ballot: Ballot): readonly Reading[] {
     const all = this.#rounds.find((each) => each.ballot === ballot)?.readings ?? new Map();
     const sample = [...all.values()].filter(() => this.#draw.chance(0.9));
     const guardian = { member: 'd', store: 'sd' };
-    const { cell: _, ...invented } = this.#invented(ballot);
-    const [proposal = invented] = this.proposals.toReversed();
+    const { cell: _, ...forgedProposal } = this.#forgeUnjustified(ballot);
+    const [proposal = forgedProposal] = this.proposals.toReversed();
     const from = this.#draw.pick(this.#ballots(ballot));
-    const accepted = this.#draw.chance(0.5) ? invented : { ...proposal, from };
+    const accepted = this.#draw.chance(0.5) ? forgedProposal : { ...proposal, from };
     const signature = this.#rules.sign(promiseStatement(owner, 1, ballot, { guardian, accepted }));
     return [...sample, { guardian, accepted, signature }];
   }
@@ -169,7 +175,7 @@ export class ByzantineGuardian {
     return [ballot, ...this.proposals.map((each) => each.ballot)];
   }
 
-  #signed(ballot: Ballot, cell: Cell<string>): Proposal {
+  #signProposal(ballot: Ballot, cell: Cell<string>): Proposal {
     const digest = this.#digest(cell);
     const statement = { kind: 'proposal' as const, owner, epoch: 1, ballot, digest };
     return { ballot, digest, signature: this.#rules.sign(statement) };

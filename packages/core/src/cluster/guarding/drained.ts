@@ -2,7 +2,7 @@
 import type { MemberId } from '../../crypto/types.ts';
 import { durableCount } from '../../estate/durable.ts';
 import type { Estate, GuardianSet } from '../../estate/index.ts';
-import { smallSet } from '../../register/guardians.ts';
+import { smallSetSize } from '../../register/guardians.ts';
 import { isAbsentDuringDrain, isDeleted, isDrainingOrDeleted } from '../members/index.ts';
 import type { Turn } from '../state/index.ts';
 
@@ -11,7 +11,7 @@ export function mayMoveForDrain(turn: Turn, owner: MemberId, { members }: Guardi
   const { state } = turn;
   if (!isAbsentDuringDrain(turn, owner)) return false;
   if (members.some(({ member }) => isDrainingOrDeleted(state, member))) return true;
-  return members.length < smallSet && isDrainingOrDeleted(state, owner);
+  return members.length < smallSetSize && isDrainingOrDeleted(state, owner);
 }
 
 /**

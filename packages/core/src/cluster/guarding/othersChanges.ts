@@ -12,7 +12,7 @@ import { isOrdered } from '../../entries/order.ts';
 import type { SignedRecord } from '../../entries/types.ts';
 import type { Change, Estate, GuardianSet } from '../../estate/index.ts';
 import { partialReclaimLevel } from '../../membership/levels.ts';
-import { smallSet } from '../../register/guardians.ts';
+import { smallSetSize } from '../../register/guardians.ts';
 import {
   type AcceptorState,
   type Ask,
@@ -133,7 +133,7 @@ function isSubstitution(turn: Turn, set: GuardianSet, next: GuardianSet): boolea
   const { length } = set.members;
   const dropped = set.members.filter((each) => !isGuardian(next, each));
   const nextSize = new Set(next.members.map(({ member }) => member)).size;
-  if (nextSize !== next.members.length || (nextSize !== length && nextSize !== smallSet))
+  if (nextSize !== next.members.length || (nextSize !== length && nextSize !== smallSetSize))
     return false;
   if (nextSize > length || dropped.length === 0 || length - dropped.length < quorumOf(set))
     return false;

@@ -7,7 +7,7 @@
  */
 import type { MemberId } from '../../crypto/types.ts';
 import type { Guardian, GuardianSet } from '../../estate/index.ts';
-import { largeSet, largeSetFrom, smallSet } from '../../register/guardians.ts';
+import { largeSetSize, minMembersForLargeSet, smallSetSize } from '../../register/guardians.ts';
 import { manyZones, sameSet } from '../../register/index.ts';
 import { isPublishingProof } from '../guarding/index.ts';
 import {
@@ -115,13 +115,13 @@ function nextGuardians(
   const draw = (isConnectedOnly: boolean): readonly Guardian[] => {
     if (lost.length > 0) {
       const others = wantedGuardians(turn, member, current, { lost, isConnectedOnly });
-      if (others.length >= Math.min(smallSet, current.length)) return others;
+      if (others.length >= Math.min(smallSetSize, current.length)) return others;
     }
     return wantedGuardians(turn, member, current, { isConnectedOnly });
   };
   const connected = register.drawn.length > 0 ? draw(true) : [];
   const isEnough =
-    connected.length >= Math.max(smallSet, current.length) &&
+    connected.length >= Math.max(smallSetSize, current.length) &&
     !connected.some((each) => lost.includes(each.member));
   return isEnough ? connected : draw(false);
 }
@@ -138,7 +138,9 @@ function areGuardiansHealthy(turn: Turn, set: GuardianSet): boolean {
     members.get(member)?.store === store &&
     !isLongLost(turn, member) &&
     !isDrainingOrDeleted(turn.state, member);
-  return set.members.length >= smallSet && set.members.every(isHealthy) && !hasNonVoter(turn, set);
+  return (
+    set.members.length >= smallSetSize && set.members.every(isHealthy) && !hasNonVoter(turn, set)
+  );
 }
 
 /**
@@ -147,8 +149,8 @@ function areGuardiansHealthy(turn: Turn, set: GuardianSet): boolean {
  */
 function mayImproveGuardians({ state, env }: Turn, { members }: GuardianSet): boolean {
   const { replica } = env;
-  const isSmall = members.length < largeSet;
-  if (isSmall && replica.present.size >= largeSetFrom) return true;
+  const isSmall = members.length < largeSetSize;
+  if (isSmall && replica.present.size >= minMembersForLargeSet) return true;
   const ownZone = replica.members.get(state.member)?.zone;
   // Assume that if this node has no zone, the other members have none either, and skip counting them.
   if (!ownZone) return false;

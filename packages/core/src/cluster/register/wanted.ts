@@ -4,7 +4,7 @@ import { toHex, utf8 } from '../../crypto/index.ts';
 import type { MemberId, Signer } from '../../crypto/types.ts';
 import type { Guardian, GuardianSet } from '../../estate/index.ts';
 import { getOrCompute, memoized } from '../../memoized.ts';
-import { fillGuardians, largeSet, smallSet } from '../../register/guardians.ts';
+import { fillGuardians, largeSetSize, smallSetSize } from '../../register/guardians.ts';
 import { type Candidate, chooseGuardians, quorumOf, sameSet } from '../../register/index.ts';
 import { mayMoveForDrain } from '../guarding/index.ts';
 import {
@@ -83,7 +83,7 @@ export function wantedGuardians(
   // A joining node accepts overloaded members too: it has no space until it has guardians.
   const underloaded = isNew ? staying : withoutOverloaded(turn, staying, current);
   const eligible = isOwn
-    ? filterOwnCandidates(turn, underloaded, lost.length > 0 ? smallSet : minGuardedMembers)
+    ? filterOwnCandidates(turn, underloaded, lost.length > 0 ? smallSetSize : minGuardedMembers)
     : underloaded;
   if (hasDrains(state) && eligible.length < minGuardedMembers) {
     const draining = candidates.filter(({ member }) => isDraining(state, member));
@@ -104,8 +104,8 @@ function filterOwnCandidates(
 ): readonly Candidate[] {
   return withoutFlapping(
     turn,
-    withoutDeclined(turn, withoutRelieved(turn, all, smallSet), minCount),
-    smallSet,
+    withoutDeclined(turn, withoutRelieved(turn, all, smallSetSize), minCount),
+    smallSetSize,
   );
 }
 
@@ -223,7 +223,7 @@ function withoutOverloaded(
   const underloaded = all.filter(
     (each) => current.some(({ member }) => member === each.member) || !isAtCapacity(turn, each),
   );
-  return hasDrains(turn.state) && underloaded.length <= largeSet ? all : underloaded;
+  return hasDrains(turn.state) && underloaded.length <= largeSetSize ? all : underloaded;
 }
 
 /** The candidates without the overloaded guardian that `pickOverloadedGuardian` picked, if at least `minCount` remain. */
@@ -260,7 +260,7 @@ export function planSubstitution(
   const hasEnoughCandidates = staying.length + connected.length >= length;
   const members = fillGuardians(staying, hasEnoughCandidates ? connected : others, length);
   if (members.length === length) return members;
-  return staying.length === smallSet ? fillGuardians(staying, [], smallSet) : undefined;
+  return staying.length === smallSetSize ? fillGuardians(staying, [], smallSetSize) : undefined;
 }
 
 /**
