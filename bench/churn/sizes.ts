@@ -3,7 +3,7 @@ import { createHash } from 'node:crypto';
 import { serialize } from 'node:v8';
 import { signatureLength } from '../../packages/core/src/crypto/bytes.ts';
 import { decodeEntry, encodeEntry } from '../../packages/core/src/entries/index.ts';
-import { sealEnvelope } from '../../packages/core/src/replica/envelope.ts';
+import { wrapInEnvelope } from '../../packages/core/src/replica/envelope.ts';
 import type { Place, Update } from '../../packages/core/src/replica/index.ts';
 import { encodeUpdate } from '../../packages/core/src/replica/wire.ts';
 import { must } from '../../packages/core/src/result.ts';
@@ -71,7 +71,7 @@ const structOf = cached((place: Place) => {
   const { client, clock, publisher, entry } = place;
   const signer = { member: realisticName(publisher), sign: sha512 };
   const store = realisticName(`store-${client}`);
-  const value = sealEnvelope(network, signer, store, place, realisticBytes(encodeEntry(entry)));
+  const value = wrapInEnvelope(network, signer, store, place, realisticBytes(encodeEntry(entry)));
   return { client, clock, key: '', value };
 });
 

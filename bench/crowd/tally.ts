@@ -3,7 +3,7 @@ import { createHash } from 'node:crypto';
 import { encodeMessage } from '../../packages/core/src/codec/index.ts';
 import type { NetworkId } from '../../packages/core/src/crypto/index.ts';
 import { encodeEntry } from '../../packages/core/src/entries/index.ts';
-import { sealEnvelope } from '../../packages/core/src/replica/envelope.ts';
+import { wrapInEnvelope } from '../../packages/core/src/replica/envelope.ts';
 import type { Place, Update, Vector } from '../../packages/core/src/replica/index.ts';
 import { encodeUpdate, encodeVector, type Struct } from '../../packages/core/src/replica/wire.ts';
 import type { Parcel } from '../../packages/core/src/testing/index.ts';
@@ -113,7 +113,7 @@ export class TrafficCounter {
       withLongNames(withRealisticAnnouncement(place.entry, store)) as Place['entry'],
     );
     const sign = (bytes: Uint8Array): Uint8Array => createHash('sha512').update(bytes).digest();
-    const value = sealEnvelope(
+    const value = wrapInEnvelope(
       this.network,
       { member: longNameOf(publisher), sign },
       store,

@@ -12,7 +12,7 @@ import {
   voteBytes,
 } from '../../packages/core/src/checkpoint/index.ts';
 import { must } from '../../packages/core/src/index.ts';
-import { baseAt, wholeCut } from '../../packages/core/src/replica/checkpoints.ts';
+import { baseAt, currentCut } from '../../packages/core/src/replica/checkpoints.ts';
 import type { Replica } from '../../packages/core/src/replica/index.ts';
 import { decodeUpdate, encodeUpdate, encodeVector } from '../../packages/core/src/replica/wire.ts';
 import { usageOf } from '../../tests/support/processUsage.ts';
@@ -98,10 +98,10 @@ export async function measureVoter(
   // With so high a threshold, the agent proposes nothing itself.
   const flags = ['--checkpoint-interval', '1s', '--checkpoint-entries', '1000000'];
   const { subject, replica } = await startMember(node, voters, flags);
-  const base = baseAt(replica, wholeCut(replica)) as Base;
+  const base = baseAt(replica, currentCut(replica)) as Base;
   const choice = { generation: 1, round: 1, id: baseId(base) };
   const [proposer, ...others] = members as [SyntheticMember, ...SyntheticMember[]];
-  const cut = signCut(proposer.signer, network, choice, encodeVector(wholeCut(replica)));
+  const cut = signCut(proposer.signer, network, choice, encodeVector(currentCut(replica)));
   const supports = others.map((each) =>
     encodeLogUpdate(each, logLengthAfterJoin, [signSupport(each.signer, network, choice)]),
   );

@@ -4,7 +4,11 @@ import { encodeEntry, entryId, type SignedEntry } from '../../packages/core/src/
 import { must } from '../../packages/core/src/index.ts';
 import { genesisRecords } from '../../packages/core/src/membership/index.ts';
 import { featureLevel, signLevel } from '../../packages/core/src/membership/levels.ts';
-import { clientIdOf, keyOf, sealEnvelope } from '../../packages/core/src/replica/envelope.ts';
+import {
+  clientIdOf,
+  positionKey,
+  wrapInEnvelope,
+} from '../../packages/core/src/replica/envelope.ts';
 import {
   createLedger,
   createYjsReplica,
@@ -53,8 +57,8 @@ export function encodeLogUpdate(
   const client = clientIdOf(signer.member, store);
   const structs = entries.map((entry, at) => {
     const place = { id: entryId(entry), client, clock: first + at };
-    const value = sealEnvelope(entry.body.network, signer, store, place, encodeEntry(entry));
-    return { ...place, key: keyOf(place), value };
+    const value = wrapInEnvelope(entry.body.network, signer, store, place, encodeEntry(entry));
+    return { ...place, key: positionKey(place), value };
   });
   return encodeUpdate(structs);
 }

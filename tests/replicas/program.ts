@@ -49,7 +49,7 @@ const functions = {
   invite: async () => must(await ipam.invite()),
   remove: async (name: string) => must(await ipam.remove(name)),
   voters: () => ipam.agent.status().sharedNames?.voters,
-  changesOf: (name: string) => changedNames.filter((each) => each === name).length,
+  changeCountOf: (name: string) => changedNames.filter((each) => each === name).length,
   isLeader: () => ipam.agent.status().sharedNames?.leader === ipam.id,
 };
 

@@ -55,7 +55,7 @@ export async function repeatAbandonedChanges(cluster: Cluster): Promise<void> {
   const { recording } = cluster;
   const call = ({ name, remote }: Replica, change: Omit<Change, 'name'>, timeoutMs = 60_000) =>
     record(name, remote(), recording, { ...change, name: 'repeated', timeoutMs });
-  const changesOn = ({ remote }: Replica) => remote().call('changesOf', 'repeated');
+  const changesOn = ({ remote }: Replica) => remote().call('changeCountOf', 'repeated');
   const pairs = [
     [{ method: 'allocate' }, { method: 'release' }],
     [{ method: 'release' }, { method: 'allocate' }],

@@ -2,7 +2,7 @@
 import type { Cluster, SimNode } from '@hedgerow/core/testing';
 import type { Base } from '../../../packages/core/src/checkpoint/index.ts';
 import type { SignedEntry } from '../../../packages/core/src/entries/index.ts';
-import { baseAt, wholeCut } from '../../../packages/core/src/replica/checkpoints.ts';
+import { baseAt, currentCut } from '../../../packages/core/src/replica/checkpoints.ts';
 import { SimReplicas } from '../../../packages/core/src/testing/world/replicas.ts';
 import { at, minute, separate, type Testing, tuning, wait } from './stage.ts';
 
@@ -52,7 +52,7 @@ export function cutOff(cluster: Cluster, ...side: readonly SimNode[]): void {
 /** The base of everything on a node's disk, as the unchanged code computes it. */
 export function baseOf({ cluster, signer, disk }: SimNode): Base {
   const replica = new SimReplicas(cluster.genesis, {}).load(signer, disk);
-  const base = baseAt(replica, wholeCut(replica));
+  const base = baseAt(replica, currentCut(replica));
   if (base === undefined) throw new Error(`${absent}: there is no base`);
   return base;
 }

@@ -9,8 +9,8 @@ export { checkpointTuning } from '../cluster/contract/index.ts';
 export {
   adoptCheckpoint,
   baseAt,
+  currentCut,
   entriesAfterCut,
   isRetired,
-  wholeCut,
 } from '../replica/checkpoints.ts';
 export { retentionGenerations } from '../replica/fold.ts';

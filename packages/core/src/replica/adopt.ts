@@ -19,14 +19,14 @@ import {
 import { isPinStatement, memberOfPins } from '../membership/pins.ts';
 import { setText } from '../register/quorum.ts';
 import { runToEnd, type Work } from '../work.ts';
-import { basePlaces } from './basePlaces.ts';
+import { basePositions } from './basePlaces.ts';
 import { type Content, OwnContent } from './content.ts';
-import { livingIn, matters } from './fold.ts';
+import { livingMembers, mustRetain } from './fold.ts';
 import { Log } from './log.ts';
 import { EntrySet } from './set.ts';
 import type { Place } from './types.ts';
 
-type Held = Pick<Content, 'set' | 'log'>;
+type SetAndLog = Pick<Content, 'set' | 'log'>;
 
 /**
  * The content that continues from a checkpoint. It is built beside the replica's own, which it does not change, and
@@ -37,34 +37,34 @@ export class Successor {
   readonly content: OwnContent;
   /** The positions that are no longer in the logs. */
   readonly dropped: Place[] = [];
-  readonly #before: Held;
+  readonly #previous: SetAndLog;
   /** For each of the replica's logs, the first clock that is neither kept nor dropped yet. */
-  readonly #next = new Map<number, number>();
+  readonly #nextClocks = new Map<number, number>();
   /** The entries that the new content lacks, except those that `lostEntries` has found to be obsolete. */
-  readonly #lacking = new Map<RecordId, Place>();
+  readonly #missingEntries = new Map<RecordId, Place>();
 
-  private constructor({ set, log }: Held, checkpoint: Checkpoint) {
+  private constructor({ set, log }: SetAndLog, checkpoint: Checkpoint) {
     const { logs, tombstones } = checkpoint.base;
     this.checkpoint = checkpoint;
-    this.#before = { set, log };
+    this.#previous = { set, log };
     this.content = new OwnContent({
-      set: EntrySet.restarted(set, checkpoint),
+      set: EntrySet.emptyFrom(set, checkpoint),
       log: Log.startingAt(logs.filter(({ publisher }) => !tombstones.has(publisher))),
     });
   }
 
   /** Builds the content. Throws if the base contradicts itself or the genesis. */
-  static *build(before: Held, checkpoint: Checkpoint): Work<Successor> {
+  static *build(previous: SetAndLog, checkpoint: Checkpoint): Work<Successor> {
     const { base } = checkpoint;
     yield base.records.length;
-    const successor = new Successor(before, checkpoint);
+    const successor = new Successor(previous, checkpoint);
     yield base.records.length;
-    for (const place of basePlaces(base)) {
-      successor.content.set.add(place, place.entry);
+    for (const position of basePositions(base)) {
+      successor.content.set.add(position, position.entry);
       yield 1;
     }
-    for (const place of basePlaces(before.set.ledger.checkpoint?.base))
-      if (!base.entries.has(place.id)) successor.#lacking.set(place.id, place);
+    for (const position of basePositions(previous.set.ledger.checkpoint?.base))
+      if (!base.entries.has(position.id)) successor.#missingEntries.set(position.id, position);
     yield* successor.catchUp();
     return successor;
   }
@@ -73,11 +73,11 @@ export class Successor {
   *catchUp(): Work<void> {
     const { content } = this;
     const { tombstones } = this.checkpoint.base;
-    for (const place of this.#before.log.missing(new Map(this.#next))) {
-      this.#next.set(place.client, place.clock + 1);
-      const isKept = !tombstones.has(place.publisher) && OwnContent.keep(content, place);
-      if (!isKept) this.dropped.push(place);
-      if (!content.set.has(place.id)) this.#lacking.set(place.id, place);
+    for (const position of this.#previous.log.missing(new Map(this.#nextClocks))) {
+      this.#nextClocks.set(position.client, position.clock + 1);
+      const isKept = !tombstones.has(position.publisher) && OwnContent.keep(content, position);
+      if (!isKept) this.dropped.push(position);
+      if (!content.set.has(position.id)) this.#missingEntries.set(position.id, position);
       yield 1;
     }
   }
@@ -91,9 +91,9 @@ export class Successor {
     yield* this.catchUp();
     const { set } = this.content;
     const lost: SignedEntry[] = [];
-    for (const [id, { entry }] of this.#lacking) {
-      if (!set.has(id) && isLost(this.#before.set, set, entry)) lost.push(entry);
-      else this.#lacking.delete(id);
+    for (const [id, { entry }] of this.#missingEntries) {
+      if (!set.has(id) && isLost(this.#previous.set, set, entry)) lost.push(entry);
+      else this.#missingEntries.delete(id);
       yield 1;
     }
     return lost;
@@ -103,7 +103,7 @@ export class Successor {
 function isLost({ ledger: { view } }: EntrySet, after: EntrySet, entry: SignedEntry): boolean {
   if (entry.type === 'register' && isPinStatement(entry)) return isPinLost(after, entry);
   const status = entry.type === 'ownership' ? view.status(recordId(entry.body)) : undefined;
-  return status !== 'void' && status !== 'fallen' && matters(after, entry);
+  return status !== 'void' && status !== 'fallen' && mustRetain(after, entry);
 }
 
 /**
@@ -117,21 +117,24 @@ function isPinLost({ ledger }: EntrySet, entry: SignedRegister): boolean {
 }
 
 /** True if taking this base would change neither the view, nor the living members, nor their guardians. */
-export function* changesNothing(before: Held, base: Base): Work<boolean> {
-  const trial = buildCheckpoint(base, 1, new Map());
-  if (trial.bytes.length > maxCheckpointBytes) return false;
-  const successor = yield* Successor.build(before, trial);
+export function* preservesState(previous: SetAndLog, base: Base): Work<boolean> {
+  const trialCheckpoint = buildCheckpoint(base, 1, new Map());
+  if (trialCheckpoint.bytes.length > maxCheckpointBytes) return false;
+  const successor = yield* Successor.build(previous, trialCheckpoint);
   yield* successor.catchUp();
   // Both sides must have the same entries, so no pause comes between the next two lines.
   runToEnd(successor.catchUp());
-  const [view, members] = [before.set.ledger.view.canonicalBytes(), membersOf(before.set)];
+  const [view, members] = [
+    previous.set.ledger.view.canonicalBytes(),
+    membersFingerprint(previous.set),
+  ];
   yield base.records.length;
   const { set } = successor.content;
-  return equalBytes(view, set.ledger.view.canonicalBytes()) && members === membersOf(set);
+  return equalBytes(view, set.ledger.view.canonicalBytes()) && members === membersFingerprint(set);
 }
 
-function membersOf(set: EntrySet): string {
-  const lines = livingIn(set).map((member) => {
+function membersFingerprint(set: EntrySet): string {
+  const lines = livingMembers(set).map((member) => {
     const guardians = set.ledger.registers.latest(member);
     return `${member} ${guardians && setText(guardians)}`;
   });

@@ -5,7 +5,7 @@ import type { MemberId } from '../crypto/index.ts';
 import type { RecordId, SignedEntry } from '../entries/index.ts';
 import type { Place } from './types.ts';
 
-class BasePlace implements Place {
+class BasePosition implements Place {
   readonly client = 0;
   readonly clock = 0;
   readonly id: RecordId;
@@ -26,7 +26,7 @@ class BasePlace implements Place {
 }
 
 /** Yields a position for each entry of the base, if there is a base. */
-export function* basePlaces(base: Base | undefined): Generator<Place> {
+export function* basePositions(base: Base | undefined): Generator<Place> {
   if (base === undefined) return;
-  for (const id of base.entries.keys()) yield new BasePlace(base, id);
+  for (const id of base.entries.keys()) yield new BasePosition(base, id);
 }

@@ -9,7 +9,7 @@ import { equalBytes } from '../crypto/index.ts';
 import type { MemberId } from '../crypto/types.ts';
 import { decodeEntry, type RecordId, type SignedEntry } from '../entries/index.ts';
 import type { Work } from '../work.ts';
-import { keyOf, readEnvelope } from './envelope.ts';
+import { positionKey, readEnvelope } from './envelope.ts';
 import type { Place } from './types.ts';
 import { decodeUpdate, encodeUpdate, rootName, type Struct } from './wire.ts';
 
@@ -18,31 +18,31 @@ import { decodeUpdate, encodeUpdate, rootName, type Struct } from './wire.ts';
 
 /** Supplies the bytes at a log position, from memory or from disk. */
 interface BodyStore {
-  get(place: DocPlace): Uint8Array;
+  get(position: DocPosition): Uint8Array;
 }
 
 /** The fields that all positions of one log share. Keeping them once per log saves memory. */
-interface Source {
+interface LogSource {
   readonly client: number;
   readonly publisher: MemberId;
   readonly bodyStore: BodyStore;
 }
 
-/** The value of `DocPlace.stored` while the entry's bytes are in the Yjs document. */
-export const inDoc = -1;
+/** The value of `DocPosition.updateNumber` while the entry's bytes are in the Yjs document. */
+export const notEvicted = -1;
 
-/** A log position whose entry is looked up under `keyOf(place)`, and decoded on demand. */
-export class DocPlace implements Place {
+/** A log position whose entry is looked up under `positionKey(position)`, and decoded on demand. */
+export class DocPosition implements Place {
   readonly id: RecordId;
   readonly clock: number;
   readonly bytes: number;
-  /** The number of the stored update that contains this entry's bytes, or `inDoc`. */
-  stored: number = inDoc;
-  readonly #source: Source;
+  /** The number of the stored update that contains this entry's bytes, or `notEvicted`. */
+  updateNumber: number = notEvicted;
+  readonly #source: LogSource;
 
-  /** `first` is the same log's first position, if any. The two share their `Source`. */
-  constructor(place: Place, bodyStore: BodyStore, first: DocPlace | undefined) {
-    const { client, publisher, clock, id, bytes = 0 } = place;
+  /** `first` is the same log's first position, if any. The two share their `LogSource`. */
+  constructor(position: Place, bodyStore: BodyStore, first: DocPosition | undefined) {
+    const { client, publisher, clock, id, bytes = 0 } = position;
     this.id = id;
     this.clock = clock;
     this.bytes = bytes;
@@ -57,7 +57,7 @@ export class DocPlace implements Place {
     return this.#source.publisher;
   }
 
-  /** The entry's encoded envelope. Throws if it cannot be read from disk: see `readOr`. */
+  /** The entry's encoded envelope. Throws if it cannot be read from disk: see `readOrFallback`. */
   get value(): Uint8Array {
     return this.#source.bodyStore.get(this);
   }
@@ -73,7 +73,7 @@ export class DocPlace implements Place {
 export type ReadAgain = (stored: number) => Uint8Array;
 
 /** The disk failed, or its database was closed. */
-class Unreadable extends Error {}
+class UnreadableError extends Error {}
 
 /**
  * How many stored updates the read cache holds. Consecutive entries are often read together, from several logs in turn.
@@ -97,84 +97,90 @@ interface Run {
 export class Bodies implements BodyStore {
   readonly #doc: Doc;
   readonly #root: YMap<Uint8Array>;
-  readonly #readAgain: ReadAgain | undefined;
+  readonly #readStored: ReadAgain | undefined;
   /**
    * Cache of recently read updates, most recently used first. It must not be a `Map`: V8 links each discarded hash table
    * to its successor, so every evicted update would stay in memory until a full garbage collection.
    */
-  #recent: readonly CachedUpdate[] = [];
+  #recentUpdates: readonly CachedUpdate[] = [];
 
-  /** `readAgain` reads evicted entries from disk. Without it, all entries stay in memory. */
-  constructor(doc: Doc, readAgain: ReadAgain | undefined) {
+  /** `readStored` reads evicted entries from disk. Without it, all entries stay in memory. */
+  constructor(doc: Doc, readStored: ReadAgain | undefined) {
     this.#doc = doc;
     this.#root = doc.getMap(rootName);
-    this.#readAgain = readAgain;
+    this.#readStored = readStored;
   }
 
   /** Adds accepted structs to the document, and returns them as an update. Pass `bytes` if they are already encoded. */
   add(structs: readonly Struct[], bytes: Uint8Array = encodeUpdate(structs)): Uint8Array {
     const { clients } = this.#doc.store;
-    let before: number | undefined;
+    let previousClient: number | undefined;
     for (const { client, clock } of structs) {
-      if (client !== before && clock > 0 && !clients.has(client))
+      if (client !== previousClient && clock > 0 && !clients.has(client))
         clients.set(client, [new GC(createID(client, 0), clock)]);
-      before = client;
+      previousClient = client;
     }
     applyUpdate(this.#doc, bytes, this);
     return bytes;
   }
 
   /** The encoded entry at an accepted log position. */
-  get(place: DocPlace): Uint8Array {
-    const key = keyOf(place);
+  get(position: DocPosition): Uint8Array {
+    const key = positionKey(position);
     const value =
-      place.stored === inDoc ? this.#root.get(key) : this.#valuesOf(place.stored).get(key);
+      position.updateNumber === notEvicted
+        ? this.#root.get(key)
+        : this.#valuesOf(position.updateNumber).get(key);
     if (value !== undefined) return value;
-    if (place.stored !== inDoc) throw new Unreadable(`update ${place.stored} lacks ${key}`);
+    if (position.updateNumber !== notEvicted)
+      throw new UnreadableError(`update ${position.updateNumber} lacks ${key}`);
     throw new Error(`the doc lacks ${key}: who else writes to it?`);
   }
 
   /**
    * Evicts an update's entries from memory, after the database has stored the update under the number `stored`. With
-   * `isMoved`, entries that were evicted earlier are also read from this update from now on. `placeAt` looks up
+   * `isMoved`, entries that were evicted earlier are also read from this update from now on. `positionAt` looks up
    * accepted log positions.
    */
-  shelve(
+  evict(
     update: Uint8Array,
     { stored, isMoved }: { readonly stored: number; readonly isMoved: boolean },
-    placeAt: (client: number, clock: number) => DocPlace | undefined,
+    positionAt: (client: number, clock: number) => DocPosition | undefined,
   ): void {
-    const structs = this.#readAgain === undefined ? undefined : decodeUpdate(update);
+    const structs = this.#readStored === undefined ? undefined : decodeUpdate(update);
     if (!structs?.ok) return;
     // Drop any cached update with this number, because the store reuses numbers after a compaction.
-    this.#recent = this.#recent.filter((cached) => cached.stored !== stored);
+    this.#recentUpdates = this.#recentUpdates.filter((cached) => cached.stored !== stored);
     /** The consecutive structs of one log that were just removed from the map. */
     let run = { client: 0, clock: 0, length: 0 };
     for (const { client, clock, key, value } of structs.value) {
-      const place = placeAt(client, clock);
-      const held = this.#root.get(key);
-      if (isMoved && place !== undefined && held === undefined) place.stored = stored;
+      const position = positionAt(client, clock);
+      const inMemory = this.#root.get(key);
+      if (isMoved && position !== undefined && inMemory === undefined)
+        position.updateNumber = stored;
       // Keep an entry in memory unless this update has exactly its bytes.
-      if (place === undefined || held === undefined || !equalBytes(held, value)) continue;
-      place.stored = stored;
+      if (position === undefined || inMemory === undefined || !equalBytes(inMemory, value))
+        continue;
+      position.updateNumber = stored;
       this.#root._map.delete(key);
-      const follows = client === run.client && clock === run.clock + run.length;
-      if (!follows) this.#collect(run);
-      run = follows ? { ...run, length: run.length + 1 } : { client, clock, length: 1 };
+      const extendsRun = client === run.client && clock === run.clock + run.length;
+      if (!extendsRun) this.#garbageCollect(run);
+      run = extendsRun ? { ...run, length: run.length + 1 } : { client, clock, length: 1 };
     }
-    this.#collect(run);
+    this.#garbageCollect(run);
   }
 
   /** Removes positions that a checkpoint has replaced. */
-  drop(places: readonly DocPlace[]): void {
-    for (const place of places) {
-      const { client, clock } = place;
-      if (this.#root._map.delete(keyOf(place))) this.#collect({ client, clock, length: 1 });
+  drop(positions: readonly DocPosition[]): void {
+    for (const position of positions) {
+      const { client, clock } = position;
+      if (this.#root._map.delete(positionKey(position)))
+        this.#garbageCollect({ client, clock, length: 1 });
     }
   }
 
   /** Replaces a run of structs with one `GC` struct, merged with any adjacent ones. */
-  #collect({ client, clock, length }: Run): void {
+  #garbageCollect({ client, clock, length }: Run): void {
     if (length === 0) return;
     const structs = this.#doc.store.clients.get(client) ?? [];
     let from = findIndexSS(structs, clock);
@@ -182,46 +188,46 @@ export class Bodies implements BodyStore {
     if (structs[from - 1] instanceof GC) from -= 1;
     if (structs[to] instanceof GC) to += 1;
     const all = structs.slice(from, to);
-    const places = all.reduce((sum, struct) => sum + struct.length, 0);
-    structs.splice(from, to - from, new GC(all[0]?.id ?? createID(client, clock), places));
+    const positions = all.reduce((sum, struct) => sum + struct.length, 0);
+    structs.splice(from, to - from, new GC(all[0]?.id ?? createID(client, clock), positions));
     if (structs.length === 1) this.#doc.store.clients.delete(client);
   }
 
   #valuesOf(stored: number): ReadonlyMap<string, Uint8Array> {
-    const cached = this.#recent.find((each) => each.stored === stored);
+    const cached = this.#recentUpdates.find((each) => each.stored === stored);
     const update = cached ?? { stored, values: this.#read(stored) };
-    const others = this.#recent.filter((each) => each !== update);
-    this.#recent = [update, ...others].slice(0, maxCachedUpdates);
+    const others = this.#recentUpdates.filter((each) => each !== update);
+    this.#recentUpdates = [update, ...others].slice(0, maxCachedUpdates);
     return update.values;
   }
 
   #read(stored: number): ReadonlyMap<string, Uint8Array> {
     try {
-      const structs = decodeUpdate(this.#readAgain?.(stored) ?? new Uint8Array());
+      const structs = decodeUpdate(this.#readStored?.(stored) ?? new Uint8Array());
       if (structs.ok) return new Map(structs.value.map(({ key, value }) => [key, value]));
       throw new Error(structs.error.message);
     } catch (error) {
-      throw new Unreadable((error as Error).message);
+      throw new UnreadableError((error as Error).message);
     }
   }
 }
 
-/** Calls `read`, and returns `otherwise` if stored entries cannot be read. Peers can get them from other members. */
-export function readOr<T>(read: () => T, otherwise: T): T {
+/** Calls `read`, and returns `fallback` if stored entries cannot be read. Peers can get them from other members. */
+export function readOrFallback<T>(read: () => T, fallback: T): T {
   try {
     return read();
   } catch (error) {
-    if (error instanceof Unreadable) return otherwise;
+    if (error instanceof UnreadableError) return fallback;
     throw error;
   }
 }
 
-/** `readOr` for a computation with pauses. */
-export function* readingOr<T>(work: Work<T>, otherwise: T): Work<T> {
+/** `readOrFallback` for a computation with pauses. */
+export function* workOrFallback<T>(work: Work<T>, fallback: T): Work<T> {
   try {
     return yield* work;
   } catch (error) {
-    if (error instanceof Unreadable) return otherwise;
+    if (error instanceof UnreadableError) return fallback;
     throw error;
   }
 }

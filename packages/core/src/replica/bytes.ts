@@ -8,20 +8,20 @@ const empty = new Uint8Array(0);
 export class ByteReader {
   problem: string | undefined;
   readonly #bytes: Uint8Array;
-  #at = 0;
+  #offset = 0;
 
   constructor(bytes: Uint8Array) {
     this.#bytes = bytes;
   }
 
   get done(): boolean {
-    return this.#at === this.#bytes.length;
+    return this.#offset === this.#bytes.length;
   }
 
   byte(): number {
-    const byte = this.problem === undefined ? this.#bytes[this.#at] : 0;
+    const byte = this.problem === undefined ? this.#bytes[this.#offset] : 0;
     if (byte === undefined) return this.#fail('it ends too early');
-    this.#at += 1;
+    this.#offset += 1;
     return byte;
   }
 
@@ -45,11 +45,11 @@ export class ByteReader {
   /** Reads a length of at most `max`, and then that many bytes. The result shares its memory with the input. */
   bytes(max: number): Uint8Array {
     const length = this.uint(max);
-    const end = this.#at + length;
+    const end = this.#offset + length;
     if (this.problem === undefined && end > this.#bytes.length) this.#fail('it ends too early');
     if (this.problem !== undefined) return empty;
-    const bytes = this.#bytes.subarray(this.#at, end);
-    this.#at = end;
+    const bytes = this.#bytes.subarray(this.#offset, end);
+    this.#offset = end;
     return bytes;
   }
 
@@ -70,19 +70,19 @@ export class ByteReader {
 /** Writes the encoding that `ByteReader` reads. */
 export class ByteWriter {
   readonly #parts: Uint8Array[] = [];
-  #small: number[] = [];
+  #pendingBytes: number[] = [];
 
   byte(value: number): void {
-    this.#small.push(value);
+    this.#pendingBytes.push(value);
   }
 
   uint(value: number): void {
     let rest = value;
     while (rest > 0x7f) {
-      this.#small.push(0x80 | (rest % 128));
+      this.#pendingBytes.push(0x80 | (rest % 128));
       rest = Math.floor(rest / 128);
     }
-    this.#small.push(rest);
+    this.#pendingBytes.push(rest);
   }
 
   bytes(value: Uint8Array): void {
@@ -94,7 +94,7 @@ export class ByteWriter {
   /** Writes a string, which must contain only printable ASCII characters. */
   ascii(value: string): void {
     this.uint(value.length);
-    for (let i = 0; i < value.length; i += 1) this.#small.push(value.charCodeAt(i));
+    for (let i = 0; i < value.length; i += 1) this.#pendingBytes.push(value.charCodeAt(i));
   }
 
   /** Everything written, as one array. */
@@ -104,7 +104,7 @@ export class ByteWriter {
   }
 
   #flush(): void {
-    this.#parts.push(Uint8Array.from(this.#small));
-    this.#small = [];
+    this.#parts.push(Uint8Array.from(this.#pendingBytes));
+    this.#pendingBytes = [];
   }
 }

@@ -26,13 +26,13 @@ import {
   adoptCheckpoint,
   adoptSuccessor,
   baseAt,
-  computingBase,
-  continues,
+  computeBaseInSlices,
+  currentCut,
   entriesAfterCut,
-  isHarmless,
+  followsCheckpoint,
   isRetired,
-  preparingSuccessor,
-  wholeCut,
+  isSafeToAdopt,
+  prepareSuccessor,
 } from './checkpoints.ts';
 import { announcement, authority, grant, network, proof, sample } from './fixtures.ts';
 import { retentionGenerations } from './fold.ts';
@@ -40,7 +40,7 @@ import { kinds, makePlain, makeYjs, publish, pull } from './testReplicas.ts';
 import type { Replica } from './types.ts';
 
 /** The next checkpoint, as it comes back from a disk. */
-function next(replica: Replica, cut = wholeCut(replica)) {
+function next(replica: Replica, cut = currentCut(replica)) {
   return must(readCheckpoint(buildCheckpoint(baseAt(replica, cut) as Base, 1, new Map()).bytes));
 }
 
@@ -111,10 +111,10 @@ describe.each(kinds)('a %s replica', (_, make) => {
     }
     while (count < 20) grow();
     const checkpoint = next(a);
-    const base = interrupted(computingBase(a, wholeCut(a))) as Base;
+    const base = interrupted(computeBaseInSlices(a, currentCut(a))) as Base;
     expect(baseId(base)).toBe(checkpoint.id);
-    expect(interrupted(isHarmless(a, base))).toBe(true);
-    const successor = interrupted(preparingSuccessor(a, checkpoint));
+    expect(interrupted(isSafeToAdopt(a, base))).toBe(true);
+    const successor = interrupted(prepareSuccessor(a, checkpoint));
     const view = a.view.canonicalBytes();
     expect(adoptSuccessor(a, successor)).toEqual([]);
     expect(a.view.canonicalBytes()).toEqual(view);
@@ -146,9 +146,9 @@ describe.each(kinds)('a %s replica', (_, make) => {
   it('computes no checkpoint while addresses are disputed, or entries before the cut are missing', () => {
     const [a, b] = [make('a'), make('b')];
     publish(a, grant(1, 'x'));
-    expect(baseAt(b, wholeCut(a))).toBeUndefined();
+    expect(baseAt(b, currentCut(a))).toBeUndefined();
     publish(a, grant(1, 'y'));
-    expect(baseAt(a, wholeCut(a))).toBeUndefined();
+    expect(baseAt(a, currentCut(a))).toBeUndefined();
   });
 
   it("returns for republishing a restored member's entry whose log position the checkpoint covers", () => {
@@ -203,7 +203,7 @@ describe('a checkpoint that does not follow from the previous one', () => {
       new Tombstones().with(['x']),
       new Tombstones(),
     ];
-    expect(variants.map((tombstones) => continues(a, { ...base, tombstones }))).toEqual([
+    expect(variants.map((tombstones) => followsCheckpoint(a, { ...base, tombstones }))).toEqual([
       true,
       false,
       false,
@@ -224,7 +224,7 @@ describe('the id of a checkpoint', () => {
     const [plain, yjs] = [makePlain('a'), makeYjs('a')];
     publish(plain, grant(1), proof(0, 'one'));
     publish(yjs, grant(1), proof(0, 'other'));
-    expect(baseId(baseAt(plain, wholeCut(plain)) as Base)).toBe(next(yjs).id);
+    expect(baseId(baseAt(plain, currentCut(plain)) as Base)).toBe(next(yjs).id);
   });
 
   it('changes, or the checkpoint is refused, when a byte of its base changes', () => {
@@ -258,7 +258,7 @@ describe('the bytes of a checkpoint', () => {
   const replica = makePlain('a');
   publish(replica, ...Array.from({ length: 300 }, (_, at) => admission(`m${at}`)), grant(1));
   const made = buildCheckpoint(
-    baseAt(replica, wholeCut(replica)) as Base,
+    baseAt(replica, currentCut(replica)) as Base,
     1,
     new Map([['a', new Uint8Array(64)]]),
   );

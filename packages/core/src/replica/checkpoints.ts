@@ -7,11 +7,11 @@ import type { MemberId, Verify } from '../crypto/index.ts';
 import { entryId, type RecordId, type SignedEntry, verifyEntry } from '../entries/index.ts';
 import type { Admissions } from '../membership/admissions.ts';
 import { runToEnd, type Work } from '../work.ts';
-import { changesNothing, Successor } from './adopt.ts';
-import { readingOr } from './bodies.ts';
+import { preservesState, Successor } from './adopt.ts';
+import { workOrFallback } from './bodies.ts';
 import { ReplicaCore } from './core.ts';
 import { CoreReplica } from './coreReplica.ts';
-import { type Cut, canFold, fold } from './fold.ts';
+import { type Cut, canFold, foldIntoBase } from './fold.ts';
 import { Log } from './log.ts';
 import type { Replica, Update } from './types.ts';
 
@@ -28,7 +28,7 @@ export function entriesAfterCut(replica: Replica): number {
 }
 
 /** The cut at the current end of all the replica's logs. */
-export function wholeCut(replica: Replica): Cut {
+export function currentCut(replica: Replica): Cut {
   return CoreReplica.coreOf(replica).log.vector();
 }
 
@@ -44,7 +44,7 @@ export function publishersAt(replica: Replica, cut: Cut): ReadonlySet<MemberId> 
 }
 
 /** How many entries the logs would still hold after this base's cut. */
-export function entriesLeftBy(replica: Replica, base: Base): number {
+export function entriesAfterBase(replica: Replica, base: Base): number {
   return CoreReplica.coreOf(replica).log.countMissing(cutOf(base));
 }
 
@@ -55,39 +55,41 @@ export function hasCut(replica: Replica, cut: Cut): boolean {
 
 /** The next base at a cut. Undefined if entries are missing or unreadable, or addresses are disputed. */
 export function baseAt(replica: Replica, cut: Cut): Base | undefined {
-  return runToEnd(computingBase(replica, cut));
+  return runToEnd(computeBaseInSlices(replica, cut));
 }
 
 /** `baseAt`, with pauses. It also computes the base's id, so that `baseId` returns at once. */
-export function* computingBase(replica: Replica, cut: Cut): Work<Base | undefined> {
+export function* computeBaseInSlices(replica: Replica, cut: Cut): Work<Base | undefined> {
   const core = CoreReplica.coreOf(replica);
-  const base = canFold(core, cut) ? yield* readingOr(fold(core, cut), undefined) : undefined;
+  const base = canFold(core, cut)
+    ? yield* workOrFallback(foldIntoBase(core, cut), undefined)
+    : undefined;
   if (base !== undefined) yield* hashBaseInSlices(base);
   return base;
 }
 
 /** True if adopting this base would not change the ownership view, the living members or their guardians. */
-export function isHarmless(replica: Replica, base: Base): Work<boolean> {
-  return readingOr(changesNothing(CoreReplica.coreOf(replica), base), false);
+export function isSafeToAdopt(replica: Replica, base: Base): Work<boolean> {
+  return workOrFallback(preservesState(CoreReplica.coreOf(replica), base), false);
 }
 
 /**
  * Returns the ids of entries that are still needed, but that this checkpoint would drop because their publishers are
  * retired.
  */
-export function strandedBy(replica: Replica, successor: Successor): readonly RecordId[] {
+export function strandedEntryIds(replica: Replica, successor: Successor): readonly RecordId[] {
   const { checkpoint } = successor;
   const core = CoreReplica.coreOf(replica);
-  const late = new Set<RecordId>();
+  const retiredEntryIds = new Set<RecordId>();
   for (const { publisher, id } of core.log.missing(cutOf(checkpoint.base)))
-    if (checkpoint.base.tombstones.has(publisher)) late.add(id);
-  if (late.size === 0) return [];
-  const lost = runToEnd(readingOr(successor.lostEntries(), []));
-  return lost.map((entry) => entryId(entry)).filter((id) => late.has(id));
+    if (checkpoint.base.tombstones.has(publisher)) retiredEntryIds.add(id);
+  if (retiredEntryIds.size === 0) return [];
+  const lost = runToEnd(workOrFallback(successor.lostEntries(), []));
+  return lost.map((entry) => entryId(entry)).filter((id) => retiredEntryIds.has(id));
 }
 
 /** What a node stores together with a checkpoint. It must publish nothing else until it has adopted that checkpoint. */
-export interface Carried {
+export interface CarryOver {
   /** The entries that the checkpoint would drop, at the next positions of this node's log after the cut. */
   readonly update?: Update;
 }
@@ -96,9 +98,9 @@ export interface Carried {
  * Returns what the replica must carry over to its successor. Undefined if the checkpoint drops neither a needed entry nor
  * the next one that this node publishes, or if this node has no log to continue.
  */
-export function carriedTo(replica: Replica, successor: Successor): Carried | undefined {
+export function carryOverFor(replica: Replica, successor: Successor): CarryOver | undefined {
   const core = CoreReplica.coreOf(replica);
-  const lost = runToEnd(readingOr(successor.lostEntries(), []));
+  const lost = runToEnd(workOrFallback(successor.lostEntries(), []));
   const clock = successor.content.log.next(core.client);
   if (clock === 0) return undefined;
   if (lost.length > 0) return { update: ReplicaCore.packAt(core, clock, lost) };
@@ -109,16 +111,18 @@ export function carriedTo(replica: Replica, successor: Successor): Carried | und
  * True if a base could succeed the replica's checkpoint. Its generation must be higher, its cut must not be earlier in
  * any log, and all retired members must stay retired.
  */
-export function continues(
+export function followsCheckpoint(
   { checkpoint }: Replica,
   { logs, tombstones, generation }: Base,
 ): boolean {
   if (checkpoint === undefined) return true;
   const cut = new Map(logs.map(({ client, next }) => [client, next]));
-  const isPassed = ({ client, publisher, next }: Base['logs'][number]): boolean =>
+  const isCutCovered = ({ client, publisher, next }: Base['logs'][number]): boolean =>
     tombstones.has(publisher) || (cut.get(client) ?? 0) >= next;
   if (generation <= checkpoint.generation) return false;
-  return checkpoint.base.logs.every(isPassed) && tombstones.includes(checkpoint.base.tombstones);
+  return (
+    checkpoint.base.logs.every(isCutCovered) && tombstones.includes(checkpoint.base.tombstones)
+  );
 }
 
 /**
@@ -176,7 +180,7 @@ export function adoptCheckpoint(replica: Replica, checkpoint: Checkpoint): reado
 }
 
 /** Does nearly all the work of `adoptCheckpoint` in advance, without changing the replica. */
-export function* preparingSuccessor(replica: Replica, checkpoint: Checkpoint): Work<Successor> {
+export function* prepareSuccessor(replica: Replica, checkpoint: Checkpoint): Work<Successor> {
   const successor = yield* Successor.build(CoreReplica.coreOf(replica), checkpoint);
   yield* successor.lostEntries();
   yield* successor.catchUp();
@@ -186,7 +190,7 @@ export function* preparingSuccessor(replica: Replica, checkpoint: Checkpoint): W
   return successor;
 }
 
-/** `adoptCheckpoint` after `preparingSuccessor`. It handles only the entries that have arrived since. */
+/** `adoptCheckpoint` after `prepareSuccessor`. It handles only the entries that have arrived since. */
 export function adoptSuccessor(replica: Replica, successor: Successor): readonly SignedEntry[] {
   return CoreReplica.adopt(replica, successor.checkpoint, successor);
 }

@@ -2,7 +2,7 @@
 import { describe, expect, test } from 'vitest';
 import { entryId } from '../entries/index.ts';
 import { announcement, grant, proof, reclaim, sample } from './fixtures.ts';
-import { contents, kinds, type Make, publish, pull } from './testReplicas.ts';
+import { contents, kinds, publish, pull, type ReplicaFactory } from './testReplicas.ts';
 import type { Portion, Update } from './types.ts';
 
 describe.each(kinds)('%s replica', (_, make) => {
@@ -10,7 +10,7 @@ describe.each(kinds)('%s replica', (_, make) => {
   receiving(make);
 });
 
-function publishing(make: Make): void {
+function publishing(make: ReplicaFactory): void {
   test('a prepared update changes the replica only once it is received', () => {
     const replica = make('a');
     const empty = replica.hash();
@@ -74,7 +74,7 @@ function publishing(make: Make): void {
   });
 }
 
-function receiving(make: Make): void {
+function receiving(make: ReplicaFactory): void {
   test('replicas converge whatever the order and repetition of their exchanges', () => {
     const [a, b, c] = [make('a'), make('b'), make('c')];
     for (let n = 0; n < 30; n += 1) publish(n % 2 ? a : b, sample(n));

@@ -30,12 +30,12 @@ export interface Content {
   /**
    * Accepts each position that is next in its log. Skips one whose predecessors are missing (`gap`), that already has
    * another entry (`taken`), or whose publisher is not a member (`stranger`). Skipping one does not affect the others.
-   * `offered` is called for each member's position, before its entry is added to the set.
+   * `onOffer` is called for each member's position, before its entry is added to the set.
    */
   take(
-    places: readonly Place[],
+    positions: readonly Place[],
     keep: Packer['keep'],
-    offered: (place: Place, offer: Offer) => void,
+    onOffer: (place: Place, offer: Offer) => void,
   ): Taken;
 }
 
@@ -54,46 +54,49 @@ export class OwnContent implements Content {
     return new OwnContent({ set: new EntrySet(ledger, digest), log: new Log() });
   }
 
-  take(...[places, keep, offered]: Parameters<Content['take']>): Taken {
+  take(...[positions, keep, onOffer]: Parameters<Content['take']>): Taken {
     const { set, log } = this;
-    const fresh: Place[] = [];
+    const accepted: Place[] = [];
     const added: SignedEntry[] = [];
     const change = { changed: [], disputes: [] } as {
       [K in keyof ViewChange]: ViewChange[K][number][];
     };
-    const left = { gap: 0, taken: 0, stranger: 0 };
-    const unknown = findNonMemberLogs(places, log, set.ledger.admissions.roots);
-    for (const place of places) {
-      if (unknown.has(place.client) || isRetiredIn(set.ledger, place.publisher)) {
-        left.stranger += 1;
+    const rejected = { gap: 0, taken: 0, stranger: 0 };
+    const nonMemberLogs = findNonMemberLogs(positions, log, set.ledger.admissions.roots);
+    for (const position of positions) {
+      if (nonMemberLogs.has(position.client) || isRetiredIn(set.ledger, position.publisher)) {
+        rejected.stranger += 1;
         continue;
       }
-      const retained = keep(place, log.at(place.client, Log.floorOf(log, place.client)));
+      const retained = keep(
+        position,
+        log.at(position.client, Log.firstClockOf(log, position.client)),
+      );
       const offer = log.offer(retained);
-      if (offer === 'gap' || offer === 'taken') left[offer] += 1;
-      offered(place, offer);
+      if (offer === 'gap' || offer === 'taken') rejected[offer] += 1;
+      onOffer(position, offer);
       if (offer !== 'new') continue;
-      fresh.push(place);
-      const effect = set.add(retained, place.entry);
-      log.count(place, effect === undefined ? place.publisher : this.#authorOf(place));
+      accepted.push(position);
+      const effect = set.add(retained, position.entry);
+      log.count(position, effect === undefined ? position.publisher : this.#authorOf(position));
       if (effect === undefined) continue;
-      added.push(place.entry);
+      added.push(position.entry);
       change.changed.push(...effect.changed);
       change.disputes.push(...effect.disputes);
     }
-    return { places: fresh, added, change, left };
+    return { places: accepted, added, change, left: rejected };
   }
 
   /**
    * Copies an already accepted log position into `content`. Returns false if it is not the next position of its log
    * there.
    */
-  static keep(content: OwnContent, place: Place): boolean {
-    if (content.log.offer(place) !== 'new') return false;
-    const { client, publisher, clock, id, entry } = place;
-    const isNew = content.set.add(place, entry) !== undefined;
+  static keep(content: OwnContent, position: Place): boolean {
+    if (content.log.offer(position) !== 'new') return false;
+    const { client, publisher, clock, id, entry } = position;
+    const isNew = content.set.add(position, entry) !== undefined;
     content.log.count(
-      place,
+      position,
       isNew ? content.#authorOf({ client, publisher, clock, id, entry }) : publisher,
     );
     return true;

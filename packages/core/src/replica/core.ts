@@ -8,7 +8,7 @@ import type { Successor } from './adopt.ts';
 import { type Content, type LeftOut, OwnContent, type Taken } from './content.ts';
 import type { Ledger } from './ledger.ts';
 import { isHalfFull } from './limits.ts';
-import { findNonMemberLogs, headOf, Log, type Offer } from './log.ts';
+import { findNonMemberLogs, Log, leadingMemberships, type Offer } from './log.ts';
 import { Outgoing, type Packer } from './outgoing.ts';
 import { EntrySet } from './set.ts';
 import type { Place, Update } from './types.ts';
@@ -26,25 +26,25 @@ export class ReplicaCore {
   readonly outgoing: Outgoing;
   readonly #content: Content;
   readonly #packer: Packer;
-  #isFromPast = false;
+  #isRolledBack = false;
   /**
    * The entries that this node has republished, each with its clock in this node's log. An entry is removed when peers
    * may have a different entry at that clock, so that it can be republished again.
    */
-  readonly #again: Map<RecordId, number>;
+  readonly #republished: Map<RecordId, number>;
   /**
    * Republished entries that a peer still reported missing. Each is republished only once more, because a Byzantine
    * peer could otherwise make this node republish forever.
    */
-  readonly #doubted: Set<RecordId>;
+  readonly #republishedTwice: Set<RecordId>;
 
   constructor(packer: Packer, content: Content, from?: ReplicaCore) {
     this.#packer = packer;
     this.#content = content;
     this.outgoing =
       from === undefined ? new Outgoing(packer, content) : Outgoing.copy(from.outgoing, content);
-    this.#again = new Map(from === undefined ? [] : from.#again);
-    this.#doubted = new Set(from === undefined ? [] : from.#doubted);
+    this.#republished = new Map(from === undefined ? [] : from.#republished);
+    this.#republishedTwice = new Set(from === undefined ? [] : from.#republishedTwice);
   }
 
   /** Creates an empty replica state. It takes ownership of `ledger`, which must be empty. */
@@ -68,7 +68,7 @@ export class ReplicaCore {
 
   /** A snapshot of the set and the logs. The ledger is not copied, and keeps changing. O(members and publishers). */
   stored(): Stored {
-    return { set: EntrySet.sharing(this.set, this.set.ledger), log: Log.copy(this.log) };
+    return { set: EntrySet.withLedger(this.set, this.set.ledger), log: Log.copy(this.log) };
   }
 
   /**
@@ -76,7 +76,7 @@ export class ReplicaCore {
    * snapshot's entries.
    */
   reopened({ set, log }: Stored, ledger: Ledger): ReplicaCore {
-    const stored = { set: EntrySet.sharing(set, ledger), log: Log.copy(log) };
+    const stored = { set: EntrySet.withLedger(set, ledger), log: Log.copy(log) };
     return new ReplicaCore(this.#packer, new OwnContent(stored));
   }
 
@@ -89,11 +89,11 @@ export class ReplicaCore {
     if (!(content instanceof OwnContent)) throw new Error('shared replicas take no checkpoints');
     const lost = runToEnd(after.lostEntries());
     const published = content.log.next(core.client);
-    core.#isFromPast ||= published > 0 && after.content.log.next(core.client) > published;
+    core.#isRolledBack ||= published > 0 && after.content.log.next(core.client) > published;
     content.set = after.content.set;
     content.log = after.content.log;
-    core.#again.clear();
-    core.#doubted.clear();
+    core.#republished.clear();
+    core.#republishedTwice.clear();
     return { dropped: after.dropped, lost };
   }
 
@@ -109,25 +109,26 @@ export class ReplicaCore {
   }
 
   prepare(entries: readonly SignedEntry[]): Update | undefined {
-    const fresh = new Map<RecordId, SignedEntry>();
+    const newEntries = new Map<RecordId, SignedEntry>();
     for (const entry of entries) {
       const id = this.#packer.idOf(entry);
-      if (!this.set.has(id)) fresh.set(id, entry);
+      if (!this.set.has(id)) newEntries.set(id, entry);
     }
-    return this.#placed(fresh);
+    return this.#prepareUpdate(newEntries);
   }
 
   republish(ids: Iterable<RecordId>): Update | undefined {
     if (isHalfFull(this.log.published(this.#packer.publisher))) return undefined;
-    return this.#placed(this.set.some([...ids].filter((id) => !this.#again.has(id))));
+    return this.#prepareUpdate(this.set.some([...ids].filter((id) => !this.#republished.has(id))));
   }
 
   /** Notes that a peer still lacks these entries, so that they may be republished once more: see `Replica.doubt`. */
   doubt(ids: Iterable<RecordId>, places: number): void {
     for (const id of ids) {
-      if ((this.#again.get(id) ?? places) >= places || this.#doubted.has(id)) continue;
-      this.#again.delete(id);
-      this.#doubted.add(id);
+      if ((this.#republished.get(id) ?? places) >= places || this.#republishedTwice.has(id))
+        continue;
+      this.#republished.delete(id);
+      this.#republishedTwice.add(id);
     }
   }
 
@@ -135,24 +136,26 @@ export class ReplicaCore {
    * Prepares an update of these entries. Throws if this node's log would not begin with the proof of its admission:
    * that is a bug, and every peer would reject the log.
    */
-  #placed(entries: ReadonlyMap<RecordId, SignedEntry>): Update | undefined {
+  #prepareUpdate(entries: ReadonlyMap<RecordId, SignedEntry>): Update | undefined {
     const update = this.outgoing.prepare(entries);
-    const places = update === undefined ? [] : (this.outgoing.placesOf(update) ?? []);
-    if (findNonMemberLogs(places, this.log, this.set.ledger.admissions.roots).size === 0)
+    const positions = update === undefined ? [] : (this.outgoing.placesOf(update) ?? []);
+    if (findNonMemberLogs(positions, this.log, this.set.ledger.admissions.roots).size === 0)
       return update;
     throw new Error('a member that is no founder publishes the proof of its admission first');
   }
 
   /** True once a peer has shown entries of this node's own log that this node lacked, which proves a rollback. */
   get isFromPast(): boolean {
-    return this.#isFromPast;
+    return this.#isRolledBack;
   }
 
   /** The positions at the start of this node's log that prove its admission. */
   proof(): readonly Place[] {
     const { client } = this.#packer;
     // If a checkpoint has replaced the start of this log, that checkpoint proves the membership instead.
-    return Log.floorOf(this.log, client) > 0 ? [] : headOf(this.log.of(client), client);
+    return Log.firstClockOf(this.log, client) > 0
+      ? []
+      : leadingMemberships(this.log.of(client), client);
   }
 
   /**
@@ -161,30 +164,30 @@ export class ReplicaCore {
    */
   accept(places: readonly Place[], own: boolean, isTold: boolean): Accepted {
     const { keep } = this.#packer;
-    const { left, ...taken } = this.#content.take(places, keep, (place, offer) => {
-      this.#watchOwn(place, offer, own, isTold);
+    const { left, ...result } = this.#content.take(places, keep, (position, offer) => {
+      this.#trackOwnLog(position, offer, own, isTold);
     });
-    if (taken.places.length > 0) this.outgoing.settle();
+    if (result.places.length > 0) this.outgoing.settle();
     const refused = refusal(left);
-    return { ...taken, ...(refused && { refused }) };
+    return { ...result, ...(refused && { refused }) };
   }
 
   /**
    * Tracks the positions of this node's own log. If a peer sends a new or conflicting one, this node was rolled back.
    * Its republished entries may then be at positions where peers have other entries, so they may be republished again.
    */
-  #watchOwn(place: Place, offer: Offer, own: boolean, isFromPeer: boolean): void {
-    if (place.client !== this.#packer.client || offer === 'known' || offer === 'gap') return;
-    if (!own || offer === 'taken') {
-      this.#isFromPast ||= isFromPeer && !own;
-      this.#again.clear();
-      this.#doubted.clear();
-    } else if (this.set.has(place.id)) this.#again.set(place.id, place.clock);
+  #trackOwnLog(position: Place, offer: Offer, isOwn: boolean, isFromPeer: boolean): void {
+    if (position.client !== this.#packer.client || offer === 'known' || offer === 'gap') return;
+    if (!isOwn || offer === 'taken') {
+      this.#isRolledBack ||= isFromPeer && !isOwn;
+      this.#republished.clear();
+      this.#republishedTwice.clear();
+    } else if (this.set.has(position.id)) this.#republished.set(position.id, position.clock);
   }
 }
 
-function refusal(left: Readonly<Record<LeftOut, number>>): Refusal<LeftOut> | undefined {
-  const { gap, taken, stranger } = left;
+function refusal(rejected: Readonly<Record<LeftOut, number>>): Refusal<LeftOut> | undefined {
+  const { gap, taken, stranger } = rejected;
   if (taken > 0) {
     return refuse(
       'taken',

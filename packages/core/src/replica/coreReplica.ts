@@ -17,7 +17,7 @@ import { runToEnd } from '../work.ts';
 import { Successor } from './adopt.ts';
 import { type Accepted, ReplicaCore } from './core.ts';
 import { defaultDiffBytes, maxLogs, maxUpdateBytes, maxUpdateEntries } from './limits.ts';
-import { Log, logChecksumLength, withoutCutProof } from './log.ts';
+import { Log, logChecksumLength, withoutPartialProof } from './log.ts';
 import { Roster } from './roster.ts';
 import { EntrySet } from './set.ts';
 import type { Place, Portion, Received, Replica, Sender, Update, Vector, Volume } from './types.ts';
@@ -103,7 +103,7 @@ export abstract class CoreReplica implements Replica {
   }
 
   get memberChanges(): number {
-    return Roster.changesOf(this.core.set.roster);
+    return Roster.changeCountOf(this.core.set.roster);
   }
 
   get present(): ReadonlyMap<MemberId, MemberBody> {
@@ -163,17 +163,17 @@ export abstract class CoreReplica implements Replica {
   }
 
   taken(): ReadonlySet<RecordId> {
-    const taken = new Set<RecordId>();
+    const acceptedIds = new Set<RecordId>();
     for (const { publisher, entry } of this.core.log.missing(new Map())) {
       if (entry.type === 'ownership' && entry.body.owner === publisher)
-        taken.add(recordId(entry.body));
+        acceptedIds.add(recordId(entry.body));
     }
-    return taken;
+    return acceptedIds;
   }
 
   proof(): Update | undefined {
-    const places = this.core.proof();
-    return places.length === 0 ? undefined : this.write(places);
+    const positions = this.core.proof();
+    return positions.length === 0 ? undefined : this.write(positions);
   }
 
   /** The positions of this node's log from `since` to just before `first`. Empty if there are more than `maxResentPositions`. */
@@ -183,10 +183,14 @@ export abstract class CoreReplica implements Replica {
     // Return nothing if the log ends before `first`. That happens once a checkpoint has retired this node and removed
     // its log.
     if (log.next(client) < first.clock) return [];
-    const places: Place[] = [];
-    for (let clock = Math.max(since, Log.floorOf(log, client)); clock < first.clock; clock += 1)
-      places.push(log.at(client, clock) as Place);
-    return places;
+    const positions: Place[] = [];
+    for (
+      let clock = Math.max(since, Log.firstClockOf(log, client));
+      clock < first.clock;
+      clock += 1
+    )
+      positions.push(log.at(client, clock) as Place);
+    return positions;
   }
 
   hash(): string {
@@ -212,7 +216,7 @@ export abstract class CoreReplica implements Replica {
     const first = this.firstWithin(log.missing(next), maxBytes);
     if (first.length === 0) return undefined;
     const more = first.length < log.countMissing(next);
-    return { update: this.write(more ? withoutCutProof(first) : first), more };
+    return { update: this.write(more ? withoutPartialProof(first) : first), more };
   }
 
   lacks(vector: Vector): boolean {
@@ -234,55 +238,56 @@ export abstract class CoreReplica implements Replica {
    */
   protected faultOf(
     sender: Sender | undefined,
-    places: readonly Place[],
+    positions: readonly Place[],
   ): Refusal<'invalid'> | undefined {
     if (sender === undefined) return undefined;
     const { member, introduces } = sender;
-    const own = places.filter(({ publisher }) => publisher === member);
+    const senderPositions = positions.filter(({ publisher }) => publisher === member);
     if (introduces && this.admissions.isRevoked(member)) {
       return refuse('invalid', 'this member was revoked; nothing was changed').error;
     }
-    if (introduces && own.length < places.length) {
-      const what = 'a publisher presents entries of other members as its own; nothing was changed';
-      return refuse('invalid', what).error;
+    if (introduces && senderPositions.length < positions.length) {
+      const message =
+        'a publisher presents entries of other members as its own; nothing was changed';
+      return refuse('invalid', message).error;
     }
-    if (this.core.log.countWith(member, own) <= maxLogs) return undefined;
-    const what = `a member started more than ${maxLogs} logs, but needs only one per state directory; nothing was changed`;
-    return refuse('invalid', what).error;
+    if (this.core.log.countWith(member, senderPositions) <= maxLogs) return undefined;
+    const message = `a member started more than ${maxLogs} logs, but needs only one per state directory; nothing was changed`;
+    return refuse('invalid', message).error;
   }
 
   /** The leading positions that fit into one update. Always at least one, or a large entry could never be sent. */
-  protected firstWithin(places: Iterable<Place>, maxBytes: number): Place[] {
+  protected firstWithin(positions: Iterable<Place>, maxBytes: number): Place[] {
     const byteLimit = Math.min(maxBytes, maxUpdateBytes);
     const first: Place[] = [];
     let bytes = 0;
-    for (const place of places) {
-      bytes += this.sizeOf(place);
+    for (const position of positions) {
+      bytes += this.sizeOf(position);
       if (first.length > 0 && (bytes > byteLimit || first.length === maxUpdateEntries)) break;
-      first.push(place);
+      first.push(position);
     }
     return first;
   }
 
   /** Frees the entry bytes of the log positions that a checkpoint has replaced. */
-  protected dropBodies?(places: readonly Place[]): void;
+  protected dropBodies?(positions: readonly Place[]): void;
 
   /** The most bytes that an accepted log position adds to an update. */
-  protected abstract sizeOf(place: Place): number;
+  protected abstract sizeOf(position: Place): number;
   /** Encodes accepted positions as an update for peers. They must be in the order of `Log.missing`. */
-  protected abstract write(places: readonly Place[]): Update;
+  protected abstract write(positions: readonly Place[]): Update;
   protected abstract writeVector(next: ReadonlyMap<number, number>): Vector;
   /** Decodes a peer's vector. Undefined if it is malformed or comes from another kind of replica. */
   protected abstract readVector(vector: Vector): ReadonlyMap<number, number> | undefined;
 }
 
 /** The answer when an update was refused whole. */
-export function refusedWhole(refused: Refusal<'invalid'>): Received {
+export function rejectedResult(refused: Refusal<'invalid'>): Received {
   return { added: [], change: { changed: [], disputes: [] }, update: undefined, refused };
 }
 
 /** The result of `receive` for a valid update. `update` contains the positions that were new. */
-export function receivedOf(accepted: Accepted, update: Update | undefined): Received {
+export function acceptedResult(accepted: Accepted, update: Update | undefined): Received {
   const { places: _, ...rest } = accepted;
   return { ...rest, update };
 }

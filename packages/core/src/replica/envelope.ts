@@ -49,7 +49,7 @@ export function clientIdOf(member: MemberId, storeId: string): number {
  * The key of a log position in the root map. The entry id makes it content-addressed. Client and clock make it unique,
  * because Yjs deletes the first value when a key gets a second, and a deletion cannot be repaired.
  */
-export function keyOf({ id, client, clock }: Pick<Place, 'id' | 'client' | 'clock'>): string {
+export function positionKey({ id, client, clock }: Pick<Place, 'id' | 'client' | 'clock'>): string {
   return `${id}/${client.toString(36)}/${clock.toString(36)}`;
 }
 
@@ -70,15 +70,15 @@ function envelopeSigningBytes(
 }
 
 /** Puts an encoded entry into an envelope for one log position. Returns the value that belongs under its key. */
-export function sealEnvelope(
+export function wrapInEnvelope(
   network: NetworkId,
   signer: Signer,
   storeId: string,
-  place: { readonly id: RecordId; readonly client: number; readonly clock: number },
+  position: { readonly id: RecordId; readonly client: number; readonly clock: number },
   payload: Uint8Array,
 ): Uint8Array {
-  const { client, clock } = place;
-  const bytes = envelopeSigningBytes(network, client, clock, keyOf(place), payload);
+  const { client, clock } = position;
+  const bytes = envelopeSigningBytes(network, client, clock, positionKey(position), payload);
   return encode([signer.member, storeId, signer.sign(bytes), payload]);
 }
 
@@ -110,12 +110,18 @@ export function readEnvelope(value: Uint8Array): Envelope | undefined {
 /** True when the envelope's publisher owns this client id and signed this log position. */
 export function verifyEnvelope(
   network: NetworkId,
-  place: { readonly client: number; readonly clock: number; readonly key: string },
+  position: { readonly client: number; readonly clock: number; readonly key: string },
   envelope: Envelope,
   verify: Verify,
 ): boolean {
   const { publisher, storeId, signature, payload } = envelope;
-  if (clientIdOf(publisher, storeId) !== place.client) return false;
-  const bytes = envelopeSigningBytes(network, place.client, place.clock, place.key, payload);
+  if (clientIdOf(publisher, storeId) !== position.client) return false;
+  const bytes = envelopeSigningBytes(
+    network,
+    position.client,
+    position.clock,
+    position.key,
+    payload,
+  );
   return verify(publisher, bytes, signature);
 }

@@ -96,33 +96,33 @@ export function announcement(member: string, sequence: number, name: string = me
 }
 
 /** The silent member whose space the fixtures reclaim. */
-const silent = 'silent';
+const silentMember = 'silent';
 
-/** The guardian sets of the member `silent`, by epoch. The second epoch has two conflicting sets. */
-const epochs = [
-  [setOf(1, silent)],
-  [setOf(2, 'a', 'b', silent), setOf(2, 'c', 'd', silent)],
+/** The guardian sets of the member `silentMember`, by epoch. The second epoch has two conflicting sets. */
+const setsByEpoch = [
+  [setOf(1, silentMember)],
+  [setOf(2, 'a', 'b', silentMember), setOf(2, 'c', 'd', silentMember)],
   [setOf(3, 'a', 'b', 'c', 'd')],
 ];
 
-/** A proof about the register of `silent`: the reconfigurations of two epochs, one twice, and a seal. */
+/** A proof about the register of `silentMember`: the reconfigurations of two epochs, one twice, and a seal. */
 export function proof(n: number, publisher: string = 'publisher'): SignedEntry {
   const [set, next] = [
-    [epochs[0]?.[0], epochs[1]?.[0]],
-    [epochs[1]?.[0], epochs[2]?.[0]],
-    [epochs[0]?.[0], epochs[1]?.[1]],
-    [epochs[2]?.[0], undefined],
+    [setsByEpoch[0]?.[0], setsByEpoch[1]?.[0]],
+    [setsByEpoch[1]?.[0], setsByEpoch[2]?.[0]],
+    [setsByEpoch[0]?.[0], setsByEpoch[1]?.[1]],
+    [setsByEpoch[2]?.[0], undefined],
   ][n % 4] as [GuardianSet, GuardianSet | undefined];
-  const shown = { network, owner: silent, set, ...(next ? { next } : { sealed: true }) };
-  return proofOf(network, certificateOf(shown), publisher);
+  const spec = { network, owner: silentMember, set, ...(next ? { next } : { sealed: true }) };
+  return proofOf(network, certificateOf(spec), publisher);
 }
 
 /**
- * The record by which the guardians of `silent` reclaim `grant(n, 'silent')` for an heir. For some `n`, it precedes the
+ * The record by which the guardians of `silentMember` reclaim `grant(n, 'silentMember')` for an heir. For some `n`, it precedes the
  * proof of those guardians.
  */
 export function reclaim(n: number, heir: string = 'heir'): SignedEntry {
-  const { body } = grant(n, silent) as SignedRecord;
+  const { body } = grant(n, silentMember) as SignedRecord;
   const record = signRecord(fakeSigner(heir), {
     ...body,
     version: 3,
@@ -130,10 +130,10 @@ export function reclaim(n: number, heir: string = 'heir'): SignedEntry {
     predecessors: [recordId(body)],
     kind: 'reclaim',
   });
-  const all = epochs.flat();
+  const all = setsByEpoch.flat();
   const set = all[n % all.length] as GuardianSet;
-  const shown = { network, owner: silent, set, record: recordId(record.body) };
-  return { ...record, certificate: encodeCertificate(certificateOf(shown)) };
+  const spec = { network, owner: silentMember, set, record: recordId(record.body) };
+  return { ...record, certificate: encodeCertificate(certificateOf(spec)) };
 }
 
 /**
@@ -161,7 +161,7 @@ const samples = new Map<number, SignedEntry>();
 function freshSample(n: number): SignedEntry {
   if (n % 11 === 10) return membership((n - 10) / 11);
   if (n % 9 === 2) return proof((n - 2) / 9);
-  if (n % 9 === 4) return grant(n, silent);
+  if (n % 9 === 4) return grant(n, silentMember);
   if (n % 9 === 8) return reclaim(n - 4);
   if (n % 7 === 3) {
     const turn = (n - 3) / 7;

@@ -27,7 +27,7 @@ import { isLevelEntry, memberOfLevel } from '../membership/levels.ts';
 import { isPinStatement } from '../membership/pins.ts';
 import { decodeProof } from '../register/index.ts';
 import type { Work } from '../work.ts';
-import { basePlaces } from './basePlaces.ts';
+import { basePositions } from './basePlaces.ts';
 import type { Content } from './content.ts';
 import { isRetiredIn, type Ledger } from './ledger.ts';
 import { Log } from './log.ts';
@@ -56,7 +56,7 @@ export type Cut = ReadonlyMap<number, number>;
 export function canFold({ log }: Pick<Content, 'log'>, cut: Cut): boolean {
   for (const [client, next] of cut) if (next < 1 || next > log.next(client)) return false;
   for (const client of log.vector().keys())
-    if ((cut.get(client) ?? 0) < Log.floorOf(log, client)) return false;
+    if ((cut.get(client) ?? 0) < Log.firstClockOf(log, client)) return false;
   return true;
 }
 
@@ -64,83 +64,90 @@ export function canFold({ log }: Pick<Content, 'log'>, cut: Cut): boolean {
  * Computes the next checkpoint's base at a cut, which must pass `canFold`. Undefined if addresses are disputed before
  * the cut. The logs may grow during a pause, because positions before the cut never change.
  */
-export function* fold(content: Pick<Content, 'set' | 'log'>, cut: Cut): Work<Base | undefined> {
+export function* foldIntoBase(
+  content: Pick<Content, 'set' | 'log'>,
+  cut: Cut,
+): Work<Base | undefined> {
   const previous = content.set.ledger.checkpoint;
   const logs = [...cut]
     .sort(([a], [b]) => a - b)
     .map(([client, next]): LogCut => {
       return { client, publisher: Log.publisherOf(content.log, client) as MemberId, next };
     });
-  const { set, places, owners, admitted } = yield* replay(content, logs);
+  const { set, positions, owners, admitted } = yield* replay(content, logs);
   const view = set.ledger.view.toBase?.();
   if (view === undefined) return undefined;
   yield view.records.length;
   const generation = (previous?.generation ?? 0) + 1;
-  const ended = endedIn(set.ledger, owners, generation);
-  const retired = toRetire(set.ledger, owners, ended, admitted, generation);
+  const ended = departureGenerations(set.ledger, owners, generation);
+  const retired = membersToRetire(set.ledger, owners, ended, admitted, generation);
   for (const member of retired) ended.delete(member);
   const retained = new Map<RecordId, Uint8Array>();
-  for (const [id, { entry }] of places) {
-    if (matters(set, entry, retired)) retained.set(id, encodeEntry(entry));
+  for (const [id, { entry }] of positions) {
+    if (mustRetain(set, entry, retired)) retained.set(id, encodeEntry(entry));
     yield 1;
   }
   for (const { addition } of view.added) retained.set(entryId(addition), encodeEntry(addition));
-  const listed = owners.filter((owner) => !retired.has(owner));
+  const listedOwners = owners.filter((owner) => !retired.has(owner));
   return {
     ...view,
     network: set.ledger.network as string,
     generation,
     parent: previous?.id ?? '',
     logs,
-    guardians: new Map(listed.map((owner) => [owner, latestSets(set.ledger, owner)])),
+    guardians: new Map(listedOwners.map((owner) => [owner, latestSets(set.ledger, owner)])),
     ended,
-    voters: livingIn(set),
+    voters: livingMembers(set),
     tombstones: (previous?.base.tombstones ?? new Tombstones()).with(retired),
     entries: new EncodedEntries(retained),
   };
 }
 
 /** Members that are admitted and announced, and have not departed. Sorted. */
-export function livingIn({ roster, ledger }: EntrySet): readonly MemberId[] {
+export function livingMembers({ roster, ledger }: EntrySet): readonly MemberId[] {
   return [...roster.lists.present.keys()]
     .filter((each) => ledger.admissions.isAdmitted(each))
     .sort();
 }
 
 /** What the previous base and the logs contain before a cut. */
-interface Replayed {
+interface ReplayResult {
   readonly set: EntrySet;
   /** Where each entry can be read again. Keeping them all decoded would take more memory than the set. */
-  readonly places: ReadonlyMap<RecordId, Place>;
+  readonly positions: ReadonlyMap<RecordId, Place>;
   /** The sorted owners of the registers that the previous base lists, or that have a certificate or an override. */
   readonly owners: readonly MemberId[];
   readonly admitted: readonly SignedAdmission[];
 }
 
-function* replay(content: Pick<Content, 'set' | 'log'>, logs: readonly LogCut[]): Work<Replayed> {
+function* replay(
+  content: Pick<Content, 'set' | 'log'>,
+  logs: readonly LogCut[],
+): Work<ReplayResult> {
   const { checkpoint } = content.set.ledger;
-  const set = EntrySet.restarted(content.set, checkpoint);
+  const set = EntrySet.emptyFrom(content.set, checkpoint);
   yield checkpoint?.base.records.length ?? 0;
-  const places = new Map<RecordId, Place>();
+  const positions = new Map<RecordId, Place>();
   const owners = new Set(checkpoint?.base.guardians.keys());
   const admitted: SignedAdmission[] = [];
-  const logged = logs.flatMap(({ client, next }) => [...content.log.of(client, next)]);
-  for (const place of [...basePlaces(checkpoint?.base), ...logged]) {
-    const { id, entry } = place;
-    set.add(place, entry);
-    places.set(id, place);
+  const logPositions = logs.flatMap(({ client, next }) => [...content.log.of(client, next)]);
+  for (const position of [...basePositions(checkpoint?.base), ...logPositions]) {
+    const { id, entry } = position;
+    set.add(position, entry);
+    positions.set(id, position);
     if (entry.type === 'admission') admitted.push(entry);
-    if (entry.type === 'register' && isListable(set.ledger, entry)) owners.add(entry.body.owner);
+    if (entry.type === 'register' && isUnretiredProof(set.ledger, entry))
+      owners.add(entry.body.owner);
     yield 1;
   }
-  return { set, places, owners: [...owners].sort(), admitted };
+  return { set, positions, owners: [...owners].sort(), admitted };
 }
 
-function isListable(ledger: Ledger, { body }: SignedRegister): boolean {
+function isUnretiredProof(ledger: Ledger, { body }: SignedRegister): boolean {
   return !isRetiredIn(ledger, body.owner) && decodeProof(body.certificate).ok;
 }
 
-function endedIn(
+function departureGenerations(
   { registers, checkpoint }: Ledger,
   owners: readonly MemberId[],
   generation: number,
@@ -153,27 +160,28 @@ function endedIn(
  * Returns the members to retire: those that departed long enough ago, and on which nothing depends: no address, no
  * register, no other member's admission and no migration fence.
  */
-function toRetire(
+function membersToRetire(
   { view, admissions, fences, registers }: Ledger,
   owners: readonly MemberId[],
   ended: ReadonlyMap<MemberId, number>,
   admitted: readonly SignedAdmission[],
   generation: number,
 ): ReadonlySet<MemberId> {
-  const due = new Set<MemberId>();
+  const retiring = new Set<MemberId>();
   for (const [member, since] of ended)
-    if (generation - since >= retentionGenerations) due.add(member);
+    if (generation - since >= retentionGenerations) retiring.add(member);
   const holders = new Set(view.pools.flatMap((pool) => [...view.shares(pool).keys()]));
-  for (const owner of holders) due.delete(owner);
+  for (const owner of holders) retiring.delete(owner);
   // Do not retire the guardians of a register in use. A member that has left still votes until it is replaced, but
   // nodes ignore a retired member.
   for (const owner of owners.filter((each) => !ended.has(each) || holders.has(each)))
-    for (const { member } of registers.latest(owner)?.members ?? []) due.delete(member);
-  for (const { member } of admissions.roots.founders) due.delete(member);
-  for (const member of fences === undefined ? [] : Fences.writersOf(fences)) due.delete(member);
-  const sponsors = admitted.filter(({ body }) => !due.has(body.member));
-  for (const { writer } of sponsors) due.delete(writer);
-  return due;
+    for (const { member } of registers.latest(owner)?.members ?? []) retiring.delete(member);
+  for (const { member } of admissions.roots.founders) retiring.delete(member);
+  for (const member of fences === undefined ? [] : Fences.writersOf(fences))
+    retiring.delete(member);
+  const sponsors = admitted.filter(({ body }) => !retiring.has(body.member));
+  for (const { writer } of sponsors) retiring.delete(writer);
+  return retiring;
 }
 
 function latestSets({ registers }: Ledger, owner: MemberId): readonly GuardianSet[] {
@@ -183,25 +191,27 @@ function latestSets({ registers }: Ledger, owner: MemberId): readonly GuardianSe
 }
 
 /** True if a checkpoint must keep this entry verbatim, because the base's summary does not replace it. */
-export function matters(
+export function mustRetain(
   { ledger, roster }: EntrySet,
   entry: SignedEntry,
   retiring: ReadonlySet<MemberId> = new Set(),
 ): boolean {
-  const isListed = (member: MemberId): boolean =>
+  const isUnretired = (member: MemberId): boolean =>
     !retiring.has(member) && !isRetiredIn(ledger, member);
   switch (entry.type) {
     case 'ownership':
       return isUnsettled(ledger, recordId(entry.body), entry.body);
     case 'member': {
       const { member, sequence } = entry.body;
-      const known = roster.lists.members.get(member)?.sequence ?? 0;
-      return isListed(member) && ledger.admissions.wasAdmitted(member) && sequence >= known;
+      const latestSequence = roster.lists.members.get(member)?.sequence ?? 0;
+      return (
+        isUnretired(member) && ledger.admissions.wasAdmitted(member) && sequence >= latestSequence
+      );
     }
     case 'admission':
-      return isListed(entry.body.member);
+      return isUnretired(entry.body.member);
     case 'register':
-      return isListed(entry.body.owner) && proofMatters(ledger, entry);
+      return isUnretired(entry.body.owner) && mustRetainProof(ledger, entry);
     default:
       return true;
   }
@@ -213,7 +223,7 @@ function isUnsettled({ view }: Ledger, id: RecordId, body: RecordBody): boolean 
   return status === 'pending' || (status === undefined && view.isOld?.(body) !== true);
 }
 
-function proofMatters({ registers, pins }: Ledger, entry: SignedRegister): boolean {
+function mustRetainProof({ registers, pins }: Ledger, entry: SignedRegister): boolean {
   if (entry.body.owner === voteEnvelopeOwner) return false;
   if (isStatement(entry)) return true;
   if (isPinStatement(entry)) return pins?.isNeeded(entry) === true;

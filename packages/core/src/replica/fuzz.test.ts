@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import { Doc, encodeStateAsUpdate, encodeStateVector } from 'yjs';
 import { concat, equalBytes, fakeSigner } from '../crypto/index.ts';
 import { encodeEntry, entryId } from '../entries/index.ts';
-import { clientIdOf, keyOf, sealEnvelope } from './envelope.ts';
+import { clientIdOf, positionKey, wrapInEnvelope } from './envelope.ts';
 import { announcement, sample } from './fixtures.ts';
 import { makeYjs as make } from './testReplicas.ts';
 import { bytesOf } from './types.ts';
@@ -74,8 +74,8 @@ const foreign = fc.nat(90).map((clock) => {
   const entry = announcement('a', 7);
   const place = { client: clientIdOf('a', 'store'), clock, id: entryId(entry) };
   const elsewhere = `sha256:${'00'.repeat(32)}`;
-  const value = sealEnvelope(elsewhere, fakeSigner('a'), 'store', place, encodeEntry(entry));
-  return encodeUpdate([{ ...place, key: keyOf(place), value }]);
+  const value = wrapInEnvelope(elsewhere, fakeSigner('a'), 'store', place, encodeEntry(entry));
+  return encodeUpdate([{ ...place, key: positionKey(place), value }]);
 });
 
 const at = fc.nat(20_000);

@@ -3,9 +3,9 @@ import { expect, test, vi } from 'vitest';
 import { fakeSigner, fakeVerify, type Signer } from '../crypto/index.ts';
 import { encodeEntry, entryId, type SignedEntry } from '../entries/index.ts';
 import { must } from '../result.ts';
-import { clientIdOf, decodeEnvelope, keyOf, sealEnvelope } from './envelope.ts';
+import { clientIdOf, decodeEnvelope, positionKey, wrapInEnvelope } from './envelope.ts';
 import { announcement, grant, network, proof } from './fixtures.ts';
-import { openTrusted, openUpdate } from './gate.ts';
+import { decodeTrusted, validateUpdate } from './gate.ts';
 import { decodeUpdate, encodeUpdate, type Struct } from './wire.ts';
 
 const rules = { network, verify: fakeVerify };
@@ -28,8 +28,8 @@ function update(lie: Lie = {}, after: (struct: Struct) => Struct = (struct) => s
   const client = lie.client ?? clientIdOf('a', 'store');
   const place = { client, clock: lie.clock ?? 0, id: lie.id ?? entryId(entry) };
   const payload = lie.payload ?? encodeEntry(entry);
-  const value = sealEnvelope(lie.network ?? network, signer, 'store', place, payload);
-  return encodeUpdate([after({ client, clock: place.clock, key: keyOf(place), value })]);
+  const value = wrapInEnvelope(lie.network ?? network, signer, 'store', place, payload);
+  return encodeUpdate([after({ client, clock: place.clock, key: positionKey(place), value })]);
 }
 
 /** The value with a longer CBOR header than it needs: 0x98 0x04 is a list of four, as 0x84 is. */
@@ -42,13 +42,13 @@ test.each([grant(1), announcement('b', 1), proof(0, 'c')])(
   (entry) => {
     const id = entryId(entry);
     const place = { client: clientIdOf('a', 'store'), publisher: 'a', clock: 0, id, entry };
-    expect(openUpdate(update({ entry }), rules)).toMatchObject({ ok: true, value: [place] });
+    expect(validateUpdate(update({ entry }), rules)).toMatchObject({ ok: true, value: [place] });
   },
 );
 
 test('a valid update may omit its map key, which is derived from its content', () => {
   const keyless = update({}, (struct) => ({ ...struct, key: '' }));
-  expect(openUpdate(keyless, rules)).toEqual(openUpdate(update(), rules));
+  expect(validateUpdate(keyless, rules)).toEqual(validateUpdate(update(), rules));
 });
 
 const proven = proof(0) as Extract<SignedEntry, { type: 'register' }>;
@@ -60,10 +60,10 @@ test('an entry that an update repeats is verified once, but a copy with another 
       [update(), update({ entry: second, clock: 1 })].flatMap((each) => must(decodeUpdate(each))),
     );
   const verify = vi.fn(fakeVerify);
-  expect(openUpdate(both(grant(1)), { network, verify }).ok).toBe(true);
+  expect(validateUpdate(both(grant(1)), { network, verify }).ok).toBe(true);
   // Two envelopes and one entry.
   expect(verify).toHaveBeenCalledTimes(3);
-  expect(openUpdate(both(forged), rules)).toMatchObject({
+  expect(validateUpdate(both(forged), rules)).toMatchObject({
     error: { message: expect.stringContaining('not signed by its writer') },
   });
 });
@@ -135,7 +135,7 @@ const lies: Readonly<Record<string, readonly [says: string, update: Uint8Array]>
 
 test.each(Object.entries(lies))('%s is refused', (_, [says, bytes]) => {
   const message = expect.stringContaining(says);
-  expect(openUpdate(bytes, rules)).toMatchObject({
+  expect(validateUpdate(bytes, rules)).toMatchObject({
     ok: false,
     error: { code: 'invalid', message },
   });
@@ -145,20 +145,20 @@ test('one invalid entry causes the whole update to be refused', () => {
   const bad = update({ client: 5 });
   const good = update();
   const both = Uint8Array.of(2, ...good.subarray(1, -1), ...bad.subarray(1, -1), 0);
-  expect(openUpdate(good, rules).ok).toBe(true);
-  expect(openUpdate(both, rules)).toMatchObject({ ok: false, error: { code: 'invalid' } });
+  expect(validateUpdate(good, rules).ok).toBe(true);
+  expect(validateUpdate(both, rules)).toMatchObject({ ok: false, error: { code: 'invalid' } });
 });
 
 test('stored entries are read without signature checks, but are refused with the key of another position', () => {
   const id = entryId(grant(1));
   const place = { client: 5, clock: 3, id };
-  const value = sealEnvelope(network, fakeSigner('a'), 'store', place, encodeEntry(grant(1)));
-  const struct = { client: 5, clock: 3, key: keyOf(place), value };
+  const value = wrapInEnvelope(network, fakeSigner('a'), 'store', place, encodeEntry(grant(1)));
+  const struct = { client: 5, clock: 3, key: positionKey(place), value };
   const opened = { ...place, publisher: 'a', entry: grant(1) };
   const bytes = struct.key.length + value.length;
-  expect(openTrusted(struct)).toEqual({ ok: true, value: { ...opened, bytes } });
-  expect(openTrusted({ ...struct, clock: 4 })).toMatchObject({ ok: false });
-  expect(openTrusted({ ...struct, value: new Uint8Array(9) })).toMatchObject({ ok: false });
+  expect(decodeTrusted(struct)).toEqual({ ok: true, value: { ...opened, bytes } });
+  expect(decodeTrusted({ ...struct, clock: 4 })).toMatchObject({ ok: false });
+  expect(decodeTrusted({ ...struct, value: new Uint8Array(9) })).toMatchObject({ ok: false });
 });
 
 test('client ids have 53 bits, and differ by member and by store', () => {
@@ -173,7 +173,7 @@ test('client ids have 53 bits, and differ by member and by store', () => {
 test('an envelope round-trips, even from the middle of a larger buffer', () => {
   const place = { client: 1, clock: 0, id: 'ab'.repeat(32) };
   const payload = Uint8Array.of(1, 2, 3);
-  const value = sealEnvelope(network, fakeSigner('a'), 'store', place, payload);
+  const value = wrapInEnvelope(network, fakeSigner('a'), 'store', place, payload);
   const inside = Uint8Array.of(9, ...value, 9).subarray(1, -1);
   expect(decodeEnvelope(inside)).toMatchObject({ publisher: 'a', storeId: 'store', payload });
 });

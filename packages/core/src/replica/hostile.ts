@@ -2,7 +2,7 @@
 // them to exercise update validation. An honest replica publishes only through `prepare`.
 import type { NetworkId, Signer } from '../crypto/types.ts';
 import { encodeEntry, entryId, type RecordId, type SignedEntry } from '../entries/index.ts';
-import { clientIdOf, keyOf, sealEnvelope } from './envelope.ts';
+import { clientIdOf, positionKey, wrapInEnvelope } from './envelope.ts';
 import type { Place, Update, Vector } from './types.ts';
 import { encodeUpdate, encodeVector } from './wire.ts';
 
@@ -24,7 +24,7 @@ export interface Encoding {
 
 /** Encodes forged updates and vectors for plain replicas. */
 export const plainEncoding: Encoding = {
-  update: (published) => ({ places: placesOf(published) }),
+  update: (published) => ({ places: positionsOf(published) }),
   vector: (next) => ({ next }),
 };
 
@@ -35,16 +35,16 @@ export const plainEncoding: Encoding = {
 export const yjsEncoding: Encoding = {
   update(published) {
     const { network, signer, storeId } = published;
-    const structs = placesOf(published).map((place) => {
-      const value = sealEnvelope(network, signer, storeId, place, encodeEntry(place.entry));
-      return { client: place.client, clock: place.clock, key: keyOf(place), value };
+    const structs = positionsOf(published).map((position) => {
+      const value = wrapInEnvelope(network, signer, storeId, position, encodeEntry(position.entry));
+      return { client: position.client, clock: position.clock, key: positionKey(position), value };
     });
     return encodeUpdate(structs);
   },
   vector: encodeVector,
 };
 
-function placesOf({ signer, storeId, proof, id, entry }: Published): readonly Place[] {
+function positionsOf({ signer, storeId, proof, id, entry }: Published): readonly Place[] {
   const { member: publisher } = signer;
   const client = clientIdOf(publisher, storeId);
   const entries = [...proof.map((each) => ({ id: entryId(each), entry: each })), { id, entry }];

@@ -24,7 +24,7 @@ import {
   proof,
   reclaim,
 } from './fixtures.ts';
-import { enter } from './ledger.ts';
+import { addToLedger } from './ledger.ts';
 import { ledgerContents } from './testReplicas.ts';
 
 const grants = [0, 1, 2, 3, 4].map((n) => grant(n, 'silent'));
@@ -107,7 +107,7 @@ const everything = [
 
 function owners(entries: readonly SignedEntry[]): (string | undefined)[] {
   const ledger = freshLedger();
-  for (const entry of entries) enter(ledger, entry);
+  for (const entry of entries) addToLedger(ledger, entry);
   return grants.map((entry) => ledger.view.lookup('default', bodyOf(entry).prefix)?.owner);
 }
 
@@ -139,7 +139,7 @@ test('equal sets of entries have equal ledgers, whatever the order and the repet
     fc.property(some, (orders) => {
       const [first, ...others] = orders.map((entries) => {
         const ledger = freshLedger();
-        for (const entry of entries) enter(ledger, entry);
+        for (const entry of entries) addToLedger(ledger, entry);
         const statuses = everything.map((entry) => {
           return entry.type === 'ownership' && ledger.view.status(recordId(entry.body));
         });
@@ -155,24 +155,24 @@ test('a force-forget takes effect once its signer is voted in as an authority, a
   const { before, record, proof: ended, votedIn, votedOut } = givenUp;
   const ledger = freshLedger();
   const owner = () => ledger.view.lookup('default', bodyOf(before).prefix)?.owner;
-  for (const entry of [before, record, ended]) enter(ledger, entry);
+  for (const entry of [before, record, ended]) addToLedger(ledger, entry);
   expect([owner(), ledger.registers.isGone('lost')]).toEqual(['lost', false]);
-  const told = enter(ledger, votedIn).changed.map((change) => change.owner);
+  const told = addToLedger(ledger, votedIn).changed.map((change) => change.owner);
   expect([told, owner(), ledger.registers.isGone('lost')]).toEqual([['heir'], 'heir', true]);
-  enter(ledger, votedOut);
+  addToLedger(ledger, votedOut);
   expect(ledger.admissions.authorities.current).toEqual(['authority']);
   expect([owner(), ledger.registers.isGone('lost')]).toEqual(['heir', true]);
 });
 
 test('adding a proof to the ledger reports the ownership changes that it causes', () => {
   const ledger = freshLedger();
-  for (const entry of [...grants, ...reclaims, ...passedOn]) enter(ledger, entry);
+  for (const entry of [...grants, ...reclaims, ...passedOn]) addToLedger(ledger, entry);
   const [toSecond, toThird] = proofs as [SignedEntry, SignedEntry];
-  expect(enter(ledger, toThird).changed).toEqual([]);
-  const told = enter(ledger, toSecond).changed.map(({ prefix, owner }) => [prefix, owner]);
+  expect(addToLedger(ledger, toThird).changed).toEqual([]);
+  const told = addToLedger(ledger, toSecond).changed.map(({ prefix, owner }) => [prefix, owner]);
   expect(told).toEqual([
     ['10.0.1.0/24', 'next'],
     ['10.0.3.0/24', 'next'],
   ]);
-  expect(enter(ledger, toSecond)).toEqual({ changed: [], disputes: [] });
+  expect(addToLedger(ledger, toSecond)).toEqual({ changed: [], disputes: [] });
 });

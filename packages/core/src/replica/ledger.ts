@@ -52,7 +52,7 @@ export interface LedgerOptions {
   readonly trust: TrustRoots & Pick<Genesis, 'pools'>;
 }
 
-const unchanged: ViewChange = { changed: [], disputes: [] };
+const noChange: ViewChange = { changed: [], disputes: [] };
 
 /** Creates a ledger with only the genesis. Throws if root records overlap or belong to another cluster. */
 export function createLedger(options: LedgerOptions): Ledger {
@@ -71,7 +71,14 @@ function ledgerFrom(options: LedgerOptions, checkpoint: Checkpoint | undefined):
   const { ever: authorities } = admissions.authorities;
   const registers = createRegisterBook(network, { authorities, verify }, base);
   const certified = registers.vouchedBy.bind(registers);
-  const view = createView({ network, roots, certified, registerOf, authorities, base });
+  const view = createView({
+    network,
+    roots,
+    certified,
+    registerOf: registerOwnerOf,
+    authorities,
+    base,
+  });
   const pools = new Pools(trust.pools, admissions.authorities, view);
   const rulings = new Rulings(admissions.authorities);
   const fences = new Fences(admissions, registers, verify);
@@ -83,19 +90,19 @@ function ledgerFrom(options: LedgerOptions, checkpoint: Checkpoint | undefined):
   return { view, registers, admissions, pools, rulings, fences, levels, pins, ...checkpoints };
 }
 
-function registerOf({ certificate }: SignedRecord): MemberId | undefined {
+function registerOwnerOf({ certificate }: SignedRecord): MemberId | undefined {
   const proof = certificate && decodeProof(certificate);
   return proof?.ok ? proof.value.owner : undefined;
 }
 
 /**
  * Adds a verified entry, and returns the change of the view, including that from records which waited for this entry.
- * `place.entry` must stay readable for the ledger's lifetime.
+ * `position.entry` must stay readable for the ledger's lifetime.
  */
-export function enter(
+export function addToLedger(
   ledger: Ledger,
   entry: SignedEntry,
-  place: Readonly<{ entry: SignedEntry }> = { entry },
+  position: Readonly<{ entry: SignedEntry }> = { entry },
 ): ViewChange {
   const { view, pools, rulings } = ledger;
   ledger.levels?.add(entry);
@@ -103,55 +110,55 @@ export function enter(
     case 'ownership':
       return view.add(entry);
     case 'register':
-      return isLevelEntry(entry) ? unchanged : enterProof(ledger, entry, place);
+      return isLevelEntry(entry) ? noChange : addProof(ledger, entry, position);
     case 'member':
-      return unchanged;
+      return noChange;
     case 'properties':
     case 'addition':
       pools.add(entry);
-      return unchanged;
+      return noChange;
     case 'ruling':
       rulings.add(entry);
       view.uphold(rulings.standing);
-      return unchanged;
+      return noChange;
     default:
-      return enterMembership(ledger, entry);
+      return addMembership(ledger, entry);
   }
 }
 
 /** Adds a register proof, or a checkpoint vote, fence statement or pin statement that is encoded as one. */
-function enterProof(
+function addProof(
   { view, registers, fences, pins, proposals }: Ledger,
   entry: SignedRegister,
-  place: Readonly<{ entry: SignedEntry }>,
+  position: Readonly<{ entry: SignedEntry }>,
 ): ViewChange {
   if (entry.body.owner === voteEnvelopeOwner) {
     proposals?.add(entry);
-    return unchanged;
+    return noChange;
   }
   if (isStatement(entry)) {
     fences?.add(entry);
-    return unchanged;
+    return noChange;
   }
   if (isPinEntry(entry)) {
     pins?.add(entry);
-    return unchanged;
+    return noChange;
   }
-  if (!registers.add(entry, place)) return unchanged;
+  if (!registers.add(entry, position)) return noChange;
   if (registers.isGone(entry.body.owner)) fences?.recheck();
   return view.recheck(entry.body.owner);
 }
 
 /** Adds a membership entry, and re-evaluates the fences, dispute resolutions and orders that depend on membership. */
-function enterMembership(ledger: Ledger, entry: MembershipEntry): ViewChange {
+function addMembership(ledger: Ledger, entry: MembershipEntry): ViewChange {
   const { view, registers, admissions, rulings } = ledger;
-  if (entry.type === 'admission' && isRetiredIn(ledger, entry.body.member)) return unchanged;
+  if (entry.type === 'admission' && isRetiredIn(ledger, entry.body.member)) return noChange;
   const { ever } = admissions.authorities;
-  const before = ever.size;
+  const authorityCount = ever.size;
   admissions.add(entry);
   ledger.fences?.recheck();
   view.uphold(rulings.standing);
-  if (ever.size === before) return unchanged;
+  if (ever.size === authorityCount) return noChange;
   registers.recheck();
   return view.recheck();
 }

@@ -26,7 +26,7 @@ export const maxVectorClients = 100_000;
  * honest member reaches a fraction of this in years. Relayed entries are always accepted, or replicas would never
  * converge.
  */
-export const maxPublished: Volume = { entries: 262_144, bytes: 268_435_456 };
+export const publishingLimit: Volume = { entries: 262_144, bytes: 268_435_456 };
 
 /**
  * Maximum number of logs per member, which needs one for each database that it ever had. Every log takes room in every
@@ -36,7 +36,7 @@ export const maxLogs = 64;
 
 /** True when a member has published as much as it may. */
 export function isFull({ entries, bytes }: Volume): boolean {
-  return entries >= maxPublished.entries || bytes >= maxPublished.bytes;
+  return entries >= publishingLimit.entries || bytes >= publishingLimit.bytes;
 }
 
 /**

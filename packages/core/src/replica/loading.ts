@@ -5,7 +5,7 @@ import type { Log } from './log.ts';
 import type { Struct } from './wire.ts';
 
 /** Maximum bytes and updates per batch. Loading them singly would be slow: each Yjs transaction visits all logs. */
-export const loadedAtOnce = { size: 131_072, count: 512 } as const;
+export const loadBatchLimits = { size: 131_072, count: 512 } as const;
 
 /** A store whose updates are loaded. */
 export interface Source {
@@ -21,7 +21,7 @@ export interface StoredStruct extends Struct {
 }
 
 /** Stored structs that are not in the log yet. If two have the same position, the first wins. */
-export class Loading {
+export class LoadQueue {
   readonly #log: Pick<Log, 'next'>;
   /** The waiting structs, keyed by their log's client id and then by clock. */
   readonly #waiting = new Map<number, Map<number, StoredStruct>>();
@@ -31,22 +31,22 @@ export class Loading {
   }
 
   /**
-   * Queues these Yjs items. Then calls `place` with all queued items that continue their logs without a gap, sorted by
+   * Queues these Yjs items. Then calls `append` with all queued items that continue their logs without a gap, sorted by
    * descending client id and then by clock.
    */
-  add(structs: readonly StoredStruct[], place: (next: readonly StoredStruct[]) => void): void {
+  add(structs: readonly StoredStruct[], append: (next: readonly StoredStruct[]) => void): void {
     const clients = new Set<number>();
     for (const struct of structs) {
       const { client, clock } = struct;
-      const ofClient = this.#waiting.get(client) ?? new Map<number, StoredStruct>();
-      if (clock < this.#log.next(client) || ofClient.has(clock)) continue;
-      this.#waiting.set(client, ofClient.set(clock, struct));
+      const byClock = this.#waiting.get(client) ?? new Map<number, StoredStruct>();
+      if (clock < this.#log.next(client) || byClock.has(clock)) continue;
+      this.#waiting.set(client, byClock.set(clock, struct));
       clients.add(client);
     }
     const next = [...clients]
       .sort((one, other) => other - one)
-      .flatMap((client) => [...this.#following(client)]);
-    place(next);
+      .flatMap((client) => [...this.#contiguousStructs(client)]);
+    append(next);
     for (const { client, clock } of next) {
       if (clock < this.#log.next(client)) this.#waiting.get(client)?.delete(clock);
       if (this.#waiting.get(client)?.size === 0) this.#waiting.delete(client);
@@ -54,46 +54,46 @@ export class Loading {
     // Copy the values of the structs that still wait. They share memory with their updates, whose buffers may be
     // released now.
     for (const struct of structs) {
-      const ofClient = this.#waiting.get(struct.client);
-      if (ofClient?.get(struct.clock) === struct)
-        ofClient.set(struct.clock, { ...struct, value: Uint8Array.from(struct.value) });
+      const byClock = this.#waiting.get(struct.client);
+      if (byClock?.get(struct.clock) === struct)
+        byClock.set(struct.clock, { ...struct, value: Uint8Array.from(struct.value) });
     }
   }
 
   /** The number of stored Yjs items that could not be added to their logs so far. */
-  get left(): number {
+  get waitingCount(): number {
     return [...this.#waiting.values()].reduce((sum, { size }) => sum + size, 0);
   }
 
-  *#following(client: number): Generator<StoredStruct> {
-    const ofClient = this.#waiting.get(client);
-    for (let clock = this.#log.next(client); ofClient?.has(clock); clock += 1) {
-      yield ofClient.get(clock) as StoredStruct;
+  *#contiguousStructs(client: number): Generator<StoredStruct> {
+    const byClock = this.#waiting.get(client);
+    for (let clock = this.#log.next(client); byClock?.has(clock); clock += 1) {
+      yield byClock.get(clock) as StoredStruct;
     }
   }
 }
 
 /** Splits `all` into batches within the limits of `limits`. A single item that exceeds the size gets its own batch. */
-export function* inParts<T>(
+export function* inBatches<T>(
   all: Iterable<T>,
   sizeOf: (each: T) => number,
   limits: { readonly size: number; readonly count: number },
 ): Generator<readonly T[]> {
-  let part: T[] = [];
+  let batch: T[] = [];
   let size = 0;
   for (const each of all) {
     size += sizeOf(each);
-    if (part.length > 0 && (size > limits.size || part.length === limits.count)) {
-      yield part;
-      [part, size] = [[], sizeOf(each)];
+    if (batch.length > 0 && (size > limits.size || batch.length === limits.count)) {
+      yield batch;
+      [batch, size] = [[], sizeOf(each)];
     }
-    part.push(each);
+    batch.push(each);
   }
-  if (part.length > 0) yield part;
+  if (batch.length > 0) yield batch;
 }
 
 /** Returns the successful values, and adds each failure's message to `problems`. */
-export function sound<T>(all: readonly Result<T>[], problems: Set<string>): T[] {
+export function collectValues<T>(all: readonly Result<T>[], problems: Set<string>): T[] {
   for (const each of all) if (!each.ok) problems.add(each.error.message);
   return all.flatMap((each) => (each.ok ? [each.value] : []));
 }

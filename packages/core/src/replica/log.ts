@@ -7,12 +7,12 @@ import { provesAdmission, type TrustRoots } from '../membership/admissions.ts';
 import { appended } from '../shortLists.ts';
 import type { Place, Volume } from './types.ts';
 
-/** One log. Copies may share `places` and append to it, so only the clocks below `length` belong to this log. */
-interface Run {
-  places: readonly Place[];
+/** One log. Copies may share `positions` and append to it, so only the clocks below `length` belong to this log. */
+interface PublisherLog {
+  positions: readonly Place[];
   length: number;
   /** The clock of `places[0]`. A checkpoint has replaced the positions before it. */
-  readonly floor: number;
+  readonly firstClock: number;
   readonly publisher: MemberId;
 }
 
@@ -24,10 +24,10 @@ export const logChecksumLength = 16;
 
 /** The logs of all publishers. */
 export class Log {
-  readonly #runs = new Map<number, Run>();
+  readonly #logs = new Map<number, PublisherLog>();
   readonly #volumes = new Map<MemberId, Volume>();
   /** The number of logs of each publisher. */
-  readonly #counts = new Map<MemberId, number>();
+  readonly #logCounts = new Map<MemberId, number>();
   /** Two order-independent checksums of all filled log positions, which the method `mark` combines. */
   #checksums: readonly [number, number] = [0, 0];
   #size = 0;
@@ -37,9 +37,9 @@ export class Log {
   /** Creates an independent copy in O(publishers) time. The copy shares the position objects with the original. */
   static copy(other: Log): Log {
     const log = new Log();
-    for (const [client, run] of other.#runs) log.#runs.set(client, { ...run });
+    for (const [client, run] of other.#logs) log.#logs.set(client, { ...run });
     for (const [publisher, volume] of other.#volumes) log.#volumes.set(publisher, volume);
-    for (const [publisher, count] of other.#counts) log.#counts.set(publisher, count);
+    for (const [publisher, count] of other.#logCounts) log.#logCounts.set(publisher, count);
     log.#checksums = other.#checksums;
     log.#size = other.#size;
     return log;
@@ -49,8 +49,8 @@ export class Log {
   static startingAt(cuts: readonly LogCut[]): Log {
     const log = new Log();
     for (const { client, publisher, next } of cuts) {
-      log.#runs.set(client, { places: [], length: next, floor: next, publisher });
-      log.#counts.set(publisher, (log.#counts.get(publisher) ?? 0) + 1);
+      log.#logs.set(client, { positions: [], length: next, firstClock: next, publisher });
+      log.#logCounts.set(publisher, (log.#logCounts.get(publisher) ?? 0) + 1);
     }
     return log;
   }
@@ -64,35 +64,35 @@ export class Log {
   }
 
   /** The first clock that no checkpoint has replaced. */
-  static floorOf(log: Log, client: number): number {
-    return log.#runs.get(client)?.floor ?? 0;
+  static firstClockOf(log: Log, client: number): number {
+    return log.#logs.get(client)?.firstClock ?? 0;
   }
 
   static publisherOf(log: Log, client: number): MemberId | undefined {
-    return log.#runs.get(client)?.publisher;
+    return log.#logs.get(client)?.publisher;
   }
 
   /** Returns the first missing clock of the log `client`, or 0 if that log is unknown. */
   next(client: number): number {
-    return this.#runs.get(client)?.length ?? 0;
+    return this.#logs.get(client)?.length ?? 0;
   }
 
   /** Appends a position if it is next in its log, and returns `new`. Any other result changes nothing. */
   offer(place: Place): Offer {
     const { client, publisher } = place;
-    const run = this.#runs.get(client) ?? { places: [], length: 0, floor: 0, publisher };
-    if (place.clock < run.floor) return 'known';
+    const run = this.#logs.get(client) ?? { positions: [], length: 0, firstClock: 0, publisher };
+    if (place.clock < run.firstClock) return 'known';
     if (place.clock > run.length) return 'gap';
     if (place.clock < run.length) {
-      return run.places[place.clock - run.floor]?.id === place.id ? 'known' : 'taken';
+      return run.positions[place.clock - run.firstClock]?.id === place.id ? 'known' : 'taken';
     }
-    const held = run.length - run.floor;
-    if (run.places.length > held) run.places = run.places.slice(0, held);
+    const storedCount = run.length - run.firstClock;
+    if (run.positions.length > storedCount) run.positions = run.positions.slice(0, storedCount);
     this.#size += 1;
     this.#vector = undefined;
-    run.places = appended(run.places, place);
+    run.positions = appended(run.positions, place);
     run.length += 1;
-    this.#runs.set(place.client, run);
+    this.#logs.set(place.client, run);
     const [one, other] = this.#checksums;
     this.#checksums = [
       (one + positionHash(place, 0x9e3779b1)) >>> 0,
@@ -106,7 +106,7 @@ export class Log {
    * publisher's number of logs.
    */
   count({ publisher, clock, bytes = 0 }: Place, author: MemberId): void {
-    if (clock === 0) this.#counts.set(publisher, (this.#counts.get(publisher) ?? 0) + 1);
+    if (clock === 0) this.#logCounts.set(publisher, (this.#logCounts.get(publisher) ?? 0) + 1);
     const before = this.published(author);
     this.#volumes.set(author, {
       entries: before.entries + 1,
@@ -121,23 +121,25 @@ export class Log {
 
   /** How many logs a publisher would have after adding these positions of its own. Returns 0 if they start no new log. */
   countWith(publisher: MemberId, places: readonly Place[]): number {
-    const fresh = new Set(
+    const newClients = new Set(
       places.map(({ client }) => client).filter((each) => this.next(each) === 0),
     );
-    return fresh.size === 0 ? 0 : (this.#counts.get(publisher) ?? 0) + fresh.size;
+    return newClients.size === 0 ? 0 : (this.#logCounts.get(publisher) ?? 0) + newClients.size;
   }
 
   /** The position of a log at this clock, or undefined if it is missing. */
   at(client: number, clock: number): Place | undefined {
-    const run = this.#runs.get(client);
-    return run !== undefined && clock < run.length ? run.places[clock - run.floor] : undefined;
+    const run = this.#logs.get(client);
+    return run !== undefined && clock < run.length
+      ? run.positions[clock - run.firstClock]
+      : undefined;
   }
 
   /** Yields the stored positions of one log in order, up to but excluding the clock `end`. */
   *of(client: number, end: number = Number.POSITIVE_INFINITY): Generator<Place> {
-    const { places = [], length = 0, floor = 0 } = this.#runs.get(client) ?? {};
-    for (let clock = floor; clock < Math.min(length, end); clock += 1)
-      yield places[clock - floor] as Place;
+    const { positions = [], length = 0, firstClock = 0 } = this.#logs.get(client) ?? {};
+    for (let clock = firstClock; clock < Math.min(length, end); clock += 1)
+      yield positions[clock - firstClock] as Place;
   }
 
   /**
@@ -152,7 +154,7 @@ export class Log {
 
   /** For each publisher the first missing clock, as it is now. */
   vector(): ReadonlyMap<number, number> {
-    this.#vector ??= new Map(Array.from(this.#runs, ([client, run]) => [client, run.length]));
+    this.#vector ??= new Map(Array.from(this.#logs, ([client, run]) => [client, run.length]));
     return this.#vector;
   }
 
@@ -161,13 +163,13 @@ export class Log {
    * clock.
    */
   *missing(vector: ReadonlyMap<number, number>): Generator<Place> {
-    const behind: [number, Run][] = [];
-    for (const each of this.#runs)
-      if (each[1].length > (vector.get(each[0]) ?? 0)) behind.push(each);
-    behind.sort(([one], [other]) => other - one);
-    for (const [client, { places, length, floor }] of behind) {
-      for (let clock = Math.max(floor, vector.get(client) ?? 0); clock < length; clock += 1) {
-        yield places[clock - floor] as Place;
+    const longerLogs: [number, PublisherLog][] = [];
+    for (const each of this.#logs)
+      if (each[1].length > (vector.get(each[0]) ?? 0)) longerLogs.push(each);
+    longerLogs.sort(([one], [other]) => other - one);
+    for (const [client, { positions, length, firstClock }] of longerLogs) {
+      for (let clock = Math.max(firstClock, vector.get(client) ?? 0); clock < length; clock += 1) {
+        yield positions[clock - firstClock] as Place;
       }
     }
   }
@@ -175,8 +177,8 @@ export class Log {
   /** The number of positions that a peer with this vector lacks. */
   countMissing(vector: ReadonlyMap<number, number>): number {
     let count = 0;
-    for (const [client, { length, floor }] of this.#runs) {
-      count += Math.max(0, length - Math.max(floor, vector.get(client) ?? 0));
+    for (const [client, { length, firstClock }] of this.#logs) {
+      count += Math.max(0, length - Math.max(firstClock, vector.get(client) ?? 0));
     }
     return count;
   }
@@ -203,7 +205,7 @@ function positionHash({ client, clock }: Place, salt: number): number {
 // order of arrival.
 
 /** Maximum entries in a proof of admission: votes for authorities, the sponsor's admission and the publisher's own. */
-const maxProof = 64;
+const maxProofEntries = 64;
 
 /** True for entries that say who is a member. */
 function isMembership(entry: SignedEntry): entry is MembershipEntry {
@@ -213,14 +215,14 @@ function isMembership(entry: SignedEntry): entry is MembershipEntry {
 
 /** The client ids of the logs that these positions would start without a proof of the publisher's admission. */
 export function findNonMemberLogs(
-  places: readonly Place[],
+  positions: readonly Place[],
   log: Log,
   roots: TrustRoots,
 ): ReadonlySet<number> {
   const found = new Set<number>();
-  for (const [at, { client, clock, publisher }] of places.entries()) {
+  for (const [at, { client, clock, publisher }] of positions.entries()) {
     if (clock > 0 || log.next(client) > 0) continue;
-    const head = headOf(places.slice(at, at + maxProof), client);
+    const head = leadingMemberships(positions.slice(at, at + maxProofEntries), client);
     const proof = head.map(({ entry }) => entry).filter(isMembership);
     if (!provesAdmission(roots, publisher, proof)) found.add(client);
   }
@@ -228,19 +230,19 @@ export function findNonMemberLogs(
 }
 
 /** Trims a partial update so that it does not end inside a log's proof of admission, which must arrive whole. */
-export function withoutCutProof(part: readonly Place[]): readonly Place[] {
+export function withoutPartialProof(part: readonly Place[]): readonly Place[] {
   const last = part.at(-1);
-  if (last === undefined || last.clock >= maxProof || !isMembership(last.entry)) return part;
+  if (last === undefined || last.clock >= maxProofEntries || !isMembership(last.entry)) return part;
   const first = part.length - 1 - last.clock;
   return first > 0 && part[first]?.client === last.client ? part.slice(0, first) : part;
 }
 
 /** The membership entries at the start of a log. */
-export function headOf(places: Iterable<Place>, client: number): readonly Place[] {
+export function leadingMemberships(positions: Iterable<Place>, client: number): readonly Place[] {
   const head: Place[] = [];
-  for (const place of places) {
-    if (place.client !== client || !isMembership(place.entry)) break;
-    head.push(place);
+  for (const position of positions) {
+    if (position.client !== client || !isMembership(position.entry)) break;
+    head.push(position);
   }
   return head;
 }

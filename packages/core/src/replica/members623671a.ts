@@ -8,7 +8,7 @@ import * as z from 'zod';
 import { ok, type Result, refuse } from '../result.ts';
 
 /** The members according to a replicated set that release 0.1.0 stored. */
-export interface Members623671a {
+export interface V010Members {
   /** Names by member id; '' for an owner that never announced itself. */
   readonly names: ReadonlyMap<string, string>;
   /** Members that left or were forgotten. */
@@ -32,7 +32,7 @@ const entry = z.discriminatedUnion('type', [
  * Parses a certificate or an override into true if it ends its register. A seal does, and so does an override without
  * `next`. An override with `next` returns the register to its owner.
  */
-const proof = z.union([
+const endsRegister = z.union([
   z.object({ head: z.object({ sealed: z.boolean() }) }).transform(({ head }) => head.sealed),
   z
     .object({ kind: z.literal('override'), next: z.unknown().optional() })
@@ -43,12 +43,13 @@ const proof = z.union([
  * Reads the members from the updates that release 0.1.0 stored. Refuses with `malformed-entry` if it cannot decode an
  * update.
  */
-export function membersOf623671a(updates: readonly Uint8Array[]): Result<Members623671a> {
+export function readV010Members(updates: readonly Uint8Array[]): Result<V010Members> {
   const announced = new Map<string, { readonly sequence: number; readonly name: string }>();
   const departed = new Set<string>();
   try {
     for (const { type, body } of updates.flatMap(entriesIn)) {
-      if (type === 'register' && proof.parse(decode(body.certificate))) departed.add(body.owner);
+      if (type === 'register' && endsRegister.parse(decode(body.certificate)))
+        departed.add(body.owner);
       const [member, announcement] =
         type === 'member' ? [body.member, body] : [body.owner, { sequence: 0, name: '' }];
       if (announcement.sequence >= (announced.get(member)?.sequence ?? 0))

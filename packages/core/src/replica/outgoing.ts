@@ -22,40 +22,40 @@ export interface Packer {
    * Builds one update that puts the entries at consecutive clocks, starting at `clock`. It includes as many entries as
    * the limits of an update allow, and at least one.
    */
-  pack(clock: number, entries: ReadonlyMap<RecordId, SignedEntry>): Prepared;
+  pack(clock: number, entries: ReadonlyMap<RecordId, SignedEntry>): PreparedUpdate;
 }
 
 /** An update that this replica has prepared, with its log positions. */
-interface Prepared {
+interface PreparedUpdate {
   readonly update: Update;
   readonly places: readonly Place[];
 }
 
-interface Waiting extends Prepared {
+interface PendingUpdate extends PreparedUpdate {
   /** The ids of all entries passed to `prepare`, including any that did not fit into this update. */
   readonly requestedIds: readonly RecordId[];
 }
 
 /** Gives access to the current logs. Do not cache `log`: checkpoints and shared simulated content replace it. */
-interface Holder {
+interface LogHolder {
   readonly log: Log;
 }
 
 /** Prepared updates that were not received yet, oldest first. */
 export class Outgoing {
   readonly #packer: Packer;
-  readonly #content: Holder;
-  #waiting: Waiting[] = [];
+  readonly #content: LogHolder;
+  #pending: PendingUpdate[] = [];
 
-  constructor(packer: Packer, content: Holder) {
+  constructor(packer: Packer, content: LogHolder) {
     this.#packer = packer;
     this.#content = content;
   }
 
   /** Copies the prepared updates for a copy of the replica. */
-  static copy(other: Outgoing, content: Holder): Outgoing {
+  static copy(other: Outgoing, content: LogHolder): Outgoing {
     const outgoing = new Outgoing(other.#packer, content);
-    outgoing.#waiting = [...other.#waiting];
+    outgoing.#pending = [...other.#pending];
     return outgoing;
   }
 
@@ -63,29 +63,29 @@ export class Outgoing {
   prepare(entries: ReadonlyMap<RecordId, SignedEntry>): Update | undefined {
     if (entries.size === 0) return undefined;
     const requestedIds = [...entries.keys()];
-    const same = this.#waiting.find((other) => equalIds(other.requestedIds, requestedIds));
-    if (same !== undefined) return same.update;
-    const last = this.#waiting.at(-1)?.places.at(-1)?.clock ?? -1;
+    const existing = this.#pending.find((other) => equalIds(other.requestedIds, requestedIds));
+    if (existing !== undefined) return existing.update;
+    const last = this.#pending.at(-1)?.places.at(-1)?.clock ?? -1;
     const clock = Math.max(last + 1, this.#content.log.next(this.#packer.client));
     const prepared = this.#packer.pack(clock, entries);
-    this.#waiting.push({ ...prepared, requestedIds });
+    this.#pending.push({ ...prepared, requestedIds });
     return prepared.update;
   }
 
   /** The positions of a pending update, which need no validation. Undefined for any other update. */
   placesOf(update: Update): readonly Place[] | undefined {
-    return this.#waiting.find((prepared) => prepared.update === update)?.places;
+    return this.#pending.find((prepared) => prepared.update === update)?.places;
   }
 
   /** Drops the pending updates whose positions are now filled, either by themselves or by entries from a peer. */
   settle(): void {
     const next = this.#content.log.next(this.#packer.client);
-    this.#waiting = this.#waiting.filter(({ places }) => (places[0]?.clock ?? 0) >= next);
+    this.#pending = this.#pending.filter(({ places }) => (places[0]?.clock ?? 0) >= next);
   }
 
   /** Drops all pending updates, which frees their positions. */
   abandon(): void {
-    this.#waiting = [];
+    this.#pending = [];
   }
 }
 

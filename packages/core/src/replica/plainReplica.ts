@@ -5,7 +5,7 @@ import type { MemberId, NetworkId } from '../crypto/types.ts';
 import { checkEntry, type RecordId, type SignedEntry } from '../entries/index.ts';
 import { type Refusal, type Result, refuse } from '../result.ts';
 import { ReplicaCore, type Stored } from './core.ts';
-import { CoreReplica, receivedOf, refusedWhole } from './coreReplica.ts';
+import { acceptedResult, CoreReplica, rejectedResult } from './coreReplica.ts';
 import { clientIdOf } from './envelope.ts';
 import { checkSigned } from './gate.ts';
 import type { Ledger } from './ledger.ts';
@@ -35,13 +35,13 @@ export interface PlainReplicaOptions {
 
 /** A check that remembers its answers for as long as the entry objects live: entries are never mutated. */
 export function createEntryCheck(network: NetworkId, verify: Verify): EntryCheck {
-  const known = new WeakMap<SignedEntry, Result<RecordId, Refusal>>();
+  const cache = new WeakMap<SignedEntry, Result<RecordId, Refusal>>();
   return (entry) => {
-    const before = known.get(entry);
-    if (before !== undefined) return before;
+    const cached = cache.get(entry);
+    if (cached !== undefined) return cached;
     const shape = checkEntry(entry);
     const result = shape.ok ? checkSigned(entry, { network, verify }) : shape;
-    if (typeof entry === 'object' && entry !== null) known.set(entry, result);
+    if (typeof entry === 'object' && entry !== null) cache.set(entry, result);
     return result;
   };
 }
@@ -93,30 +93,30 @@ export class PlainReplica extends CoreReplica {
   }
 
   receive(update: Update, sender?: Sender): Received {
-    if (!isPlainUpdate(update)) return refusedWhole(otherKind());
+    if (!isPlainUpdate(update)) return rejectedResult(wrongEncodingRefusal());
     const fault = this.faultOf(sender, update.places);
-    if (fault !== undefined) return refusedWhole(fault);
-    const own = this.core.outgoing.placesOf(update) !== undefined;
-    const problem = own ? undefined : this.#problem(update.places);
-    if (problem !== undefined) return refusedWhole(problem);
-    const accepted = this.core.accept(update.places, own, sender !== undefined);
-    if (accepted.places.length === 0) return receivedOf(accepted, undefined);
-    const whole = accepted.places.length === update.places.length;
-    return receivedOf(accepted, whole ? update : { places: accepted.places });
+    if (fault !== undefined) return rejectedResult(fault);
+    const isOwn = this.core.outgoing.placesOf(update) !== undefined;
+    const problem = isOwn ? undefined : this.#findProblem(update.places);
+    if (problem !== undefined) return rejectedResult(problem);
+    const accepted = this.core.accept(update.places, isOwn, sender !== undefined);
+    if (accepted.places.length === 0) return acceptedResult(accepted, undefined);
+    const isAllAccepted = accepted.places.length === update.places.length;
+    return acceptedResult(accepted, isAllAccepted ? update : { places: accepted.places });
   }
 
   sent(update: Update, since: number = Number.POSITIVE_INFINITY): Update {
-    if (!isPlainUpdate(update)) throw new Error(otherKind().message);
-    const before = this.before(update.places[0], since);
-    return before.length === 0 ? update : { places: [...before, ...update.places] };
+    if (!isPlainUpdate(update)) throw new Error(wrongEncodingRefusal().message);
+    const cached = this.before(update.places[0], since);
+    return cached.length === 0 ? update : { places: [...cached, ...update.places] };
   }
 
   protected override sizeOf(): number {
     return nominalEntryBytes;
   }
 
-  protected override write(places: readonly Place[]): PlainUpdate {
-    return { places };
+  protected override write(positions: readonly Place[]): PlainUpdate {
+    return { places: positions };
   }
 
   protected override writeVector(next: ReadonlyMap<number, number>): PlainVector {
@@ -127,8 +127,8 @@ export class PlainReplica extends CoreReplica {
     return vector instanceof Uint8Array ? undefined : vector.next;
   }
 
-  #problem(places: readonly Place[]): Refusal<'invalid'> | undefined {
-    for (const { id, entry } of places) {
+  #findProblem(positions: readonly Place[]): Refusal<'invalid'> | undefined {
+    for (const { id, entry } of positions) {
       const checked = this.#check(entry);
       if (!checked.ok) return { code: 'invalid', message: checked.error.message };
       if (checked.value !== id) return refuse('invalid', `entry ${id} has another id`).error;
@@ -141,7 +141,7 @@ function isPlainUpdate(update: Update): update is PlainUpdate {
   return !(update instanceof Uint8Array);
 }
 
-function otherKind(): Refusal<'invalid'> {
+function wrongEncodingRefusal(): Refusal<'invalid'> {
   return refuse('invalid', 'an encoded update was given to a plain replica; use one kind only')
     .error;
 }
@@ -151,7 +151,7 @@ export function plainPacker(client: number, publisher: MemberId, check: EntryChe
   return {
     client,
     publisher,
-    keep: (place) => place,
+    keep: (position) => position,
     idOf: (entry) => {
       const checked = check(entry);
       if (checked.ok) return checked.value;
@@ -160,12 +160,12 @@ export function plainPacker(client: number, publisher: MemberId, check: EntryChe
       );
     },
     pack: (clock, entries) => {
-      const places: Place[] = [];
+      const positions: Place[] = [];
       for (const [id, entry] of entries) {
-        if (places.length === maxUpdateEntries) break;
-        places.push({ client, publisher, clock: clock + places.length, id, entry });
+        if (positions.length === maxUpdateEntries) break;
+        positions.push({ client, publisher, clock: clock + positions.length, id, entry });
       }
-      return { update: { places }, places };
+      return { update: { places: positions }, places: positions };
     },
   };
 }

@@ -2,7 +2,14 @@
 import { describe, expect, test } from 'vitest';
 import { entryId } from '../entries/index.ts';
 import { grant } from './fixtures.ts';
-import { contents, heal, kinds, type Make, publish, pull } from './testReplicas.ts';
+import {
+  contents,
+  kinds,
+  publish,
+  pull,
+  type ReplicaFactory,
+  syncReplicas,
+} from './testReplicas.ts';
 import type { Replica, Update } from './types.ts';
 
 describe.each(kinds)(
@@ -10,7 +17,7 @@ describe.each(kinds)(
   (_, make) => restoredPublishers(make),
 );
 
-function restoredPublishers(make: Make): void {
+function restoredPublishers(make: ReplicaFactory): void {
   /** `a` published grant 1, was rolled back, and published grant 2 at the same position. */
   function forked(): { a: Replica; b: Replica } {
     const [before, a, b] = [make('a'), make('a'), make('b')];
@@ -24,7 +31,7 @@ function restoredPublishers(make: Make): void {
     expect(a.vector()).toEqual(b.vector());
     expect([a.diff(b.vector()), b.diff(a.vector())]).toEqual([undefined, undefined]);
     expect(a.hash()).not.toBe(b.hash());
-    heal(a, b);
+    syncReplicas(a, b);
     expect(contents(a)).toEqual(contents(b));
   });
 
@@ -34,7 +41,7 @@ function restoredPublishers(make: Make): void {
     const everything = a.diff(make('x').vector()) as Update;
     expect(b.receive(everything)).toMatchObject({ added: [grant(3)], refused: { code: 'taken' } });
     expect(b.has(entryId(grant(2)))).toBe(false);
-    heal(a, b);
+    syncReplicas(a, b);
     expect(contents(a)).toEqual(contents(b));
   });
 
@@ -65,7 +72,7 @@ function restoredPublishers(make: Make): void {
     a.receive(a.republish(a.ids()) as Update);
     pull(a, c);
     expect(a.vector()).toEqual(c.vector());
-    heal(a, c);
+    syncReplicas(a, c);
     expect(contents(a)).toEqual(contents(c));
   });
 

@@ -19,7 +19,7 @@ export class Roster {
   readonly #announced: Map<MemberId, MemberBody>;
   /** The cached lists of members. Undefined when they must be rebuilt. */
   #lists: Lists | undefined;
-  #changes = 0;
+  #changeCount = 0;
 
   /** `from` is a roster to copy. `ledger` must already have the same entries. */
   constructor(ledger: Ledger, from?: Roster) {
@@ -30,56 +30,60 @@ export class Roster {
   get lists(): Lists {
     if (this.#lists !== undefined) return this.#lists;
     this.#lists = { members: new Map(), present: new Map(), zones: new Map() };
-    for (const member of this.#announced.keys()) this.#list(member);
+    for (const member of this.#announced.keys()) this.#updateLists(member);
     return this.#lists;
   }
 
   /** A counter that rises whenever the list of members may have changed. */
-  static changesOf(roster: Roster): number {
-    return roster.#changes;
+  static changeCountOf(roster: Roster): number {
+    return roster.#changeCount;
   }
 
   /** Updates the lists for a new entry, which the ledger must already have. */
   add(id: RecordId, entry: SignedEntry): void {
-    if (['member', 'authorities', 'admission'].includes(entry.type)) this.#changes += 1;
-    if (entry.type === 'member') this.#announce(id, entry.body);
-    else if (entry.type === 'register') this.#list(entry.body.owner);
+    if (['member', 'authorities', 'admission'].includes(entry.type)) this.#changeCount += 1;
+    if (entry.type === 'member') this.#addAnnouncement(id, entry.body);
+    else if (entry.type === 'register') this.#updateLists(entry.body.owner);
     else if (entry.type === 'authorities') this.#lists = undefined;
     else if (entry.type === 'admission') {
       const { member } = entry.body;
       // If this member has admitted others, their membership may change too, so rebuild the lists.
       if (this.#ledger.admissions.hasAdmitted(member)) this.#lists = undefined;
-      this.#list(member);
+      this.#updateLists(member);
     }
   }
 
   /** Keeps the announcement with the highest sequence. After a rollback two can share one; the lower id then wins. */
-  #announce(id: RecordId, body: MemberBody): void {
-    const known = this.#announced.get(body.member);
-    if (known !== undefined && known.sequence > body.sequence) return;
-    if (known?.sequence === body.sequence && memberEntryId(known) < id) return;
+  #addAnnouncement(id: RecordId, body: MemberBody): void {
+    const previous = this.#announced.get(body.member);
+    if (previous !== undefined && previous.sequence > body.sequence) return;
+    if (previous?.sequence === body.sequence && memberEntryId(previous) < id) return;
     this.#announced.set(body.member, body);
-    this.#list(body.member);
+    this.#updateLists(body.member);
   }
 
   /** Puts one member into the lists that it belongs in now, and takes it out of the others. */
-  #list(member: MemberId): void {
+  #updateLists(member: MemberId): void {
     const body = this.#announced.get(member);
     if (body === undefined || this.#lists === undefined) return;
     const { members, present, zones } = this.#lists;
     const { admissions, registers } = this.#ledger;
     if (admissions.wasAdmitted(member)) members.set(member, body);
     else members.delete(member);
-    count(zones, present.get(member), -1);
+    adjustZoneCount(zones, present.get(member), -1);
     if (members.has(member) && !registers.isGone(member)) present.set(member, body);
     else present.delete(member);
-    count(zones, present.get(member), 1);
+    adjustZoneCount(zones, present.get(member), 1);
   }
 }
 
-function count(zones: Map<string, number>, body: MemberBody | undefined, by: 1 | -1): void {
+function adjustZoneCount(
+  zones: Map<string, number>,
+  body: MemberBody | undefined,
+  delta: 1 | -1,
+): void {
   if (body === undefined || body.zone === '') return;
-  const now = (zones.get(body.zone) ?? 0) + by;
-  if (now > 0) zones.set(body.zone, now);
+  const total = (zones.get(body.zone) ?? 0) + delta;
+  if (total > 0) zones.set(body.zone, total);
   else zones.delete(body.zone);
 }

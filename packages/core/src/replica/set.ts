@@ -5,7 +5,7 @@ import { type Digest, toHex } from '../crypto/index.ts';
 import type { MemberId } from '../crypto/types.ts';
 import type { RecordId, SignedEntry } from '../entries/types.ts';
 import type { ViewChange } from '../ownership/types.ts';
-import { enter, type Ledger } from './ledger.ts';
+import { addToLedger, type Ledger } from './ledger.ts';
 import { Roster } from './roster.ts';
 import {
   emptyTrie,
@@ -19,9 +19,9 @@ import {
 import type { Place } from './types.ts';
 
 /** The entry ids of one writer's records, the newest first. Copies of a set share these lists. */
-interface Written {
+interface RecordIdList {
   readonly id: RecordId;
-  readonly before: Written | undefined;
+  readonly previous: RecordIdList | undefined;
 }
 
 /** The verified entries of the replicated set by entry id, and the ledger that is derived from them. */
@@ -31,7 +31,7 @@ export class EntrySet {
   /** For each entry, the first log position at which it arrived. */
   #trie: Trie<Place> = emptyTrie();
   #size = 0;
-  #written = new Map<MemberId, Written>();
+  #recordsByWriter = new Map<MemberId, RecordIdList>();
   /** Cache of `hash()`, which is read far more often than the set changes. */
   #hash: string | undefined;
   #ids: readonly RecordId[] | undefined;
@@ -46,22 +46,22 @@ export class EntrySet {
 
   /** Copies a set, and adds every entry to the empty `ledger`. This costs as much as building the set again. */
   static copy(other: EntrySet, ledger: Ledger): EntrySet {
-    for (const place of trieEntries(other.#trie)) enter(ledger, place.entry, place);
-    return EntrySet.sharing(other, ledger);
+    for (const position of trieEntries(other.#trie)) addToLedger(ledger, position.entry, position);
+    return EntrySet.withLedger(other, ledger);
   }
 
   /** Copies a set whose entries `ledger` already has. O(members). */
-  static sharing(other: EntrySet, ledger: Ledger): EntrySet {
+  static withLedger(other: EntrySet, ledger: Ledger): EntrySet {
     const set = new EntrySet(ledger, other.#digest, new Roster(ledger, other.roster));
     set.#trie = other.#trie;
     set.#size = other.#size;
-    set.#written = new Map(other.#written);
+    set.#recordsByWriter = new Map(other.#recordsByWriter);
     set.#hash = other.#hash;
     return set;
   }
 
   /** An empty set of the same cluster, whose ledger starts from a checkpoint or the genesis. The caller adds the base's entries. */
-  static restarted(other: EntrySet, checkpoint: Checkpoint | undefined): EntrySet {
+  static emptyFrom(other: EntrySet, checkpoint: Checkpoint | undefined): EntrySet {
     const ledger = other.ledger.restart?.(checkpoint);
     if (ledger === undefined) throw new Error('checkpoints need a ledger from createLedger');
     return new EntrySet(ledger, other.#digest);
@@ -84,12 +84,12 @@ export class EntrySet {
    * read.
    */
   some(ids: readonly RecordId[]): ReadonlyMap<RecordId, SignedEntry> {
-    const places = ids.flatMap((id) => trieGet(this.#trie, id) ?? []);
-    const inLogs = places.toSorted((one, other) => {
+    const positions = ids.flatMap((id) => trieGet(this.#trie, id) ?? []);
+    const inLogOrder = positions.toSorted((one, other) => {
       return other.client - one.client || one.clock - other.clock;
     });
-    const entries = new Map(inLogs.map((place) => [place.id, place.entry]));
-    return new Map(places.map(({ id }) => [id, entries.get(id) as SignedEntry]));
+    const entries = new Map(inLogOrder.map((position) => [position.id, position.entry]));
+    return new Map(positions.map(({ id }) => [id, entries.get(id) as SignedEntry]));
   }
 
   /**
@@ -104,8 +104,11 @@ export class EntrySet {
     this.#hash = undefined;
     this.#ids = undefined;
     if (entry.type === 'ownership')
-      this.#written.set(entry.writer, { id, before: this.#written.get(entry.writer) });
-    const change = enter(this.ledger, entry, place);
+      this.#recordsByWriter.set(entry.writer, {
+        id,
+        previous: this.#recordsByWriter.get(entry.writer),
+      });
+    const change = addToLedger(this.ledger, entry, place);
     this.roster.add(id, entry);
     return change;
   }
@@ -113,7 +116,7 @@ export class EntrySet {
   /** The entry ids of the ownership records that a member signed, in order of arrival. */
   static recordsBy(set: EntrySet, writer: MemberId): readonly RecordId[] {
     const ids: RecordId[] = [];
-    for (let each = set.#written.get(writer); each !== undefined; each = each.before)
+    for (let each = set.#recordsByWriter.get(writer); each !== undefined; each = each.previous)
       ids.push(each.id);
     return ids.reverse();
   }
@@ -144,6 +147,6 @@ export class EntrySet {
 
   /** All entries in the order of ids. */
   *entries(): Generator<SignedEntry> {
-    for (const place of trieEntries(this.#trie)) yield place.entry;
+    for (const position of trieEntries(this.#trie)) yield position.entry;
   }
 }

@@ -42,50 +42,53 @@ export interface Settlement {
 /** Computes the resolutions that end all disputes. Reads the whole replicated set. */
 export function settlementOf(replica: Replica, settling: Settling): Settlement {
   const { view, rulings } = replica;
-  const all = ranked(replica, settling.against);
-  const stands = new Set(view.compatible(all.map(({ record }) => record)));
-  const lost = all.filter(({ record }) => !stands.has(record));
-  const known = new Set(rulings.standing);
-  const named = all.filter(
-    ({ rank, record }) => rank !== 'nobody' && stands.has(record) && !known.has(record),
+  const all = rankContenders(replica, settling.against);
+  const upheldIds = new Set(view.compatible(all.map(({ record }) => record)));
+  const losers = all.filter(({ record }) => !upheldIds.has(record));
+  const alreadyUpheld = new Set(rulings.standing);
+  const winners = all.filter(
+    ({ rank, record }) => rank !== 'nobody' && upheldIds.has(record) && !alreadyUpheld.has(record),
   );
   return {
-    rulings: buildResolutions(replica, settling, named, lost),
-    undecided: lost.flatMap((loser) => {
+    rulings: buildResolutions(replica, settling, winners, losers),
+    undecided: losers.flatMap((loser) => {
       if (loser.rank !== 'taken') return [];
-      const winner = all.find((each) => stands.has(each.record) && isAgainst(each, loser));
+      const winner = all.find((each) => upheldIds.has(each.record) && conflictsWith(each, loser));
       return winner === undefined ? [] : [[loser, winner] as const];
     }),
   };
 }
 
-function isAgainst(one: Ranked, other: Ranked): boolean {
+function conflictsWith(one: RankedContender, other: RankedContender): boolean {
   if (one.rank !== 'taken' || one.pool !== other.pool || one.owner === other.owner) return false;
   return overlaps(prefixOf(one.prefix), prefixOf(other.prefix));
 }
 
 const ranks = ['taken', 'certified', 'against', 'nobody'] as const;
 
-interface Ranked extends Contender {
+interface RankedContender extends Contender {
   /**
-   * The record's priority when a dispute is resolved. From highest to lowest: its owner published it (`taken`),
-   * guardians voted for it (`certified`), its owner must yield (`against`), or no trusted member is known to hold it
+   * The record's priority when a dispute is resolved. From highest to lowest: its owner published it (`acceptedIds`),
+   * guardians voted for it (`certified`), its owner must yield (`yielding`), or no trusted member is known to hold it
    * (`nobody`).
    */
   readonly rank: (typeof ranks)[number];
 }
 
-function ranked(replica: Replica, against: ReadonlySet<MemberId>): readonly Ranked[] {
+function rankContenders(
+  replica: Replica,
+  yielding: ReadonlySet<MemberId>,
+): readonly RankedContender[] {
   const { view, admissions } = replica;
   const donors = new Set(view.disputes().map(({ signer }) => signer));
   const revoked = [...view.pools].flatMap((pool) =>
     [...view.shares(pool).keys()].filter((member) => admissions.isRevoked(member)),
   );
-  const taken = replica.taken();
-  const rankOf = ({ record, owner, kind }: Contender): Ranked['rank'] => {
+  const acceptedIds = replica.taken();
+  const rankOf = ({ record, owner, kind }: Contender): RankedContender['rank'] => {
     if (!isLiving(replica, owner) || donors.has(owner)) return 'nobody';
-    if (against.has(owner)) return 'against';
-    if (taken.has(record)) return 'taken';
+    if (yielding.has(owner)) return 'against';
+    if (acceptedIds.has(record)) return 'taken';
     return needsCertificate(kind) ? 'certified' : 'nobody';
   };
   return view
@@ -105,53 +108,53 @@ function isLiving({ admissions, registers }: Replica, member: MemberId): boolean
 function buildResolutions(
   replica: Replica,
   { network, isInReach }: Settling,
-  named: readonly Ranked[],
-  lost: readonly Ranked[],
+  winners: readonly RankedContender[],
+  losers: readonly RankedContender[],
 ): readonly RulingBody[] {
-  const others = new Others();
-  for (const { rank, owner, pool, prefix } of lost) {
+  const holders = new PossibleHolders();
+  for (const { rank, owner, pool, prefix } of losers) {
     const mustYield = isLiving(replica, owner) && (rank !== 'nobody' || isInReach(owner));
-    if (mustYield) others.add(owner, pool, prefix);
+    if (mustYield) holders.add(owner, pool, prefix);
   }
   for (const { signer, pool, prefix } of replica.view.disputes()) {
-    if (isLiving(replica, signer)) others.add(signer, pool, prefix);
+    if (isLiving(replica, signer)) holders.add(signer, pool, prefix);
   }
   const groups = new Map<string, { readonly yields: readonly MemberId[]; stands: RecordId[] }>();
-  for (const each of named) {
-    const yields = others.in(each).slice(0, maxYieldingMembers).sort();
+  for (const each of winners) {
+    const yields = holders.overlapping(each).slice(0, maxYieldingMembers).sort();
     const group = groups.get(yields.join()) ?? { yields, stands: [] };
     groups.set(yields.join(), group);
     group.stands.push(each.record);
   }
   const sequence = replica.rulings.nextSequence();
-  return [...groups.values()].flatMap(({ yields, stands }) =>
-    portions(stands.sort()).map((part) => ({ network, sequence, stands: part, yields })),
+  return [...groups.values()].flatMap(({ yields, stands: upheldIds }) =>
+    chunkIds(upheldIds.sort()).map((part) => ({ network, sequence, stands: part, yields })),
   );
 }
 
-function portions(stands: readonly RecordId[]): readonly (readonly RecordId[])[] {
-  const count = Math.ceil(stands.length / maxUpheldRecords);
+function chunkIds(upheldIds: readonly RecordId[]): readonly (readonly RecordId[])[] {
+  const count = Math.ceil(upheldIds.length / maxUpheldRecords);
   return Array.from({ length: count }, (_, at) =>
-    stands.slice(at * maxUpheldRecords, (at + 1) * maxUpheldRecords),
+    upheldIds.slice(at * maxUpheldRecords, (at + 1) * maxUpheldRecords),
   );
 }
 
 /** Indexes the addresses that may still be held by members that lose a dispute, or that caused one. */
-class Others {
-  private readonly places = new Map<MemberId, Map<string, readonly Prefix[]>>();
+class PossibleHolders {
+  private readonly prefixes = new Map<MemberId, Map<string, readonly Prefix[]>>();
 
   add(member: MemberId, pool: string, prefix: string): void {
-    const pools = this.places.get(member) ?? new Map<string, readonly Prefix[]>();
-    this.places.set(member, pools);
+    const pools = this.prefixes.get(member) ?? new Map<string, readonly Prefix[]>();
+    this.prefixes.set(member, pools);
     pools.set(pool, mergePrefixes([...(pools.get(pool) ?? []), prefixOf(prefix)]));
   }
 
   /** The other members that may hold any of this contender's addresses. */
-  in({ owner, pool, prefix }: Contender): MemberId[] {
-    const own = prefixOf(prefix);
-    return [...this.places].flatMap(([member, pools]) => {
-      const isThere = (pools.get(pool) ?? []).some((each) => overlaps(each, own));
-      return member !== owner && isThere ? [member] : [];
+  overlapping({ owner, pool, prefix }: Contender): MemberId[] {
+    const contested = prefixOf(prefix);
+    return [...this.prefixes].flatMap(([member, pools]) => {
+      const hasOverlap = (pools.get(pool) ?? []).some((each) => overlaps(each, contested));
+      return member !== owner && hasOverlap ? [member] : [];
     });
   }
 }

@@ -21,10 +21,10 @@ export function makeYjs(member: string): YjsReplica {
 }
 
 /** Makes an empty replica of a member. */
-export type Make = (member: string) => Replica;
+export type ReplicaFactory = (member: string) => Replica;
 
 /** Every kind of replica, by name. */
-export const kinds: readonly (readonly [name: string, make: Make])[] = [
+export const kinds: readonly (readonly [name: string, make: ReplicaFactory])[] = [
   ['plain', makePlain],
   ['yjs', makeYjs],
 ];
@@ -82,15 +82,15 @@ export function samples(first: number, count: number): SignedEntry[] {
 }
 
 /** Runs anti-entropy between two replicas: exchanges diffs, compares entry ids, then exchanges diffs again. */
-export function heal(one: Replica, other: Replica): void {
+export function syncReplicas(one: Replica, other: Replica): void {
   pull(one, other);
   pull(other, one);
-  const [ofOne, ofOther] = [one.ids(), other.ids()];
-  for (const [replica, ids, theirs] of [
-    [one, ofOne, new Set(ofOther)],
-    [other, ofOther, new Set(ofOne)],
+  const [oneIds, otherIds] = [one.ids(), other.ids()];
+  for (const [replica, ids, peerIds] of [
+    [one, oneIds, new Set(otherIds)],
+    [other, otherIds, new Set(oneIds)],
   ] as const) {
-    const update = replica.republish(ids.filter((id) => !theirs.has(id)));
+    const update = replica.republish(ids.filter((id) => !peerIds.has(id)));
     if (update !== undefined) replica.receive(update);
   }
   pull(one, other);

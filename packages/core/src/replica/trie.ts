@@ -11,9 +11,9 @@ import { type Digest, sha256Bytes, toHex } from '../crypto/index.ts';
 
 const fanOut = 16;
 const idLength = 32;
-const header = 4;
+const headerBytes = 4;
 /** Scratch buffer for the hash input of one branch. */
-const bytes = new Uint8Array(header + fanOut * idLength);
+const scratch = new Uint8Array(headerBytes + fanOut * idLength);
 
 /** A value in the trie, which serves as its own leaf node. `id` is 64 lower-case hex digits. */
 interface Leaf {
@@ -89,24 +89,24 @@ function hashOf<V extends Leaf>(trie: Trie<V>, digest: Digest): string {
   for (const child of children) {
     if (child !== undefined && !isLeaf(child)) hashOf(child, digest);
   }
-  let present = 0;
-  let leaves = 0;
-  let length = header;
+  let childBitmap = 0;
+  let leafBitmap = 0;
+  let length = headerBytes;
   for (let digit = 0; digit < fanOut; digit += 1) {
     const child = children[digit];
     if (child === undefined) continue;
-    present |= 1 << digit;
+    childBitmap |= 1 << digit;
     if (isLeaf(child)) {
-      leaves |= 1 << digit;
+      leafBitmap |= 1 << digit;
       writeId(child.id, length);
     } else writeHash(hashOf(child, digest), length);
     length += idLength;
   }
-  bytes[0] = present >> 8;
-  bytes[1] = present & 0xff;
-  bytes[2] = leaves >> 8;
-  bytes[3] = leaves & 0xff;
-  trie.hash = String.fromCharCode(...digest(bytes.subarray(0, length)));
+  scratch[0] = childBitmap >> 8;
+  scratch[1] = childBitmap & 0xff;
+  scratch[2] = leafBitmap >> 8;
+  scratch[3] = leafBitmap & 0xff;
+  trie.hash = String.fromCharCode(...digest(scratch.subarray(0, length)));
   return trie.hash;
 }
 
@@ -129,13 +129,13 @@ function addBelow<V extends Leaf>(node: Branch<V>, depth: number, leaf: V): Bran
   const child = node.children[digit];
   const children = node.children.slice();
   if (child === undefined) children[digit] = leaf;
-  else if (isLeaf(child)) children[digit] = fork(depth + 1, child, leaf);
+  else if (isLeaf(child)) children[digit] = splitLeaves(depth + 1, child, leaf);
   else children[digit] = addBelow(child, depth + 1, leaf);
   return branch(children);
 }
 
 /** Builds the smallest subtree that separates two different ids. */
-function fork<V extends Leaf>(depth: number, one: V, other: V): Branch<V> {
+function splitLeaves<V extends Leaf>(depth: number, one: V, other: V): Branch<V> {
   if (one.id === other.id) throw new Error(`entry ${one.id} is in the trie already`);
   return addBelow(addBelow(emptyTrie<V>(), depth, one), depth, other);
 }
@@ -154,19 +154,19 @@ function digitAt(id: string, depth: number): number {
   return code < 58 ? code - 48 : code - 87;
 }
 
-/** Writes a branch's hash into the scratch buffer `bytes`, at offset `at`. */
+/** Writes a branch's hash into the scratch buffer `scratch`, at offset `at`. */
 function writeHash(hash: string, at: number): void {
-  for (let byte = 0; byte < idLength; byte += 1) bytes[at + byte] = hash.charCodeAt(byte);
+  for (let byte = 0; byte < idLength; byte += 1) scratch[at + byte] = hash.charCodeAt(byte);
 }
 
-/** Decodes a hexadecimal entry id into the scratch buffer `bytes`, at offset `at`. */
+/** Decodes a hexadecimal entry id into the scratch buffer `scratch`, at offset `at`. */
 function writeId(id: string, at: number): void {
-  let wrong = id.length ^ (2 * idLength);
+  let invalidBits = id.length ^ (2 * idLength);
   for (let byte = 0; byte < idLength; byte += 1) {
     const high = digitAt(id, 2 * byte);
     const low = digitAt(id, 2 * byte + 1);
-    wrong |= (high | low) & ~15;
-    bytes[at + byte] = (high << 4) | low;
+    invalidBits |= (high | low) & ~15;
+    scratch[at + byte] = (high << 4) | low;
   }
-  if (wrong !== 0) throw new Error(`not an entry id: ${id}`);
+  if (invalidBits !== 0) throw new Error(`not an entry id: ${id}`);
 }

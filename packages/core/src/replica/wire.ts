@@ -23,7 +23,7 @@ import {
 /** Name of the root map that holds the entries. */
 export const rootName = 'entries';
 
-const binaryUnderKey = 0x23;
+const keyedBinaryTag = 0x23;
 const parentByRootName = 1;
 const maxClient = Number.MAX_SAFE_INTEGER;
 
@@ -56,31 +56,31 @@ export function encodeUpdate(structs: readonly Struct[]): Uint8Array {
 }
 
 function writeStruct(writer: ByteWriter, struct: Struct): void {
-  writer.byte(binaryUnderKey);
+  writer.byte(keyedBinaryTag);
   writer.uint(parentByRootName);
   writer.ascii(rootName);
   writer.ascii(struct.key);
   writer.bytes(struct.value);
 }
 
-/** Decodes an update into its structs, in order. Values are views into `bytes`. Code: `invalid`, also beyond a limit. */
+/** Decodes an update into its structs, in order. Values are views into `bytes`. Code: `refuseInvalid`, also beyond a limit. */
 export function decodeUpdate(bytes: Uint8Array): Result<readonly Struct[], Refusal<'invalid'>> {
   if (bytes.length > maxUpdateBytes) {
-    return invalid(`it has ${bytes.length} bytes, and ${maxUpdateBytes} are allowed`);
+    return refuseInvalid(`it has ${bytes.length} bytes, and ${maxUpdateBytes} are allowed`);
   }
   const reader = new ByteReader(bytes);
   const structs: Struct[] = [];
-  let above = Number.POSITIVE_INFINITY;
+  let previousClient = Number.POSITIVE_INFINITY;
   for (let parts = reader.uint(maxUpdateEntries); parts > 0; parts -= 1) {
     const client = readPart(reader, structs);
-    if (reader.problem !== undefined) return invalid(reader.problem);
-    if (client >= above) return invalid('its publishers are not in order');
-    above = client;
+    if (reader.problem !== undefined) return refuseInvalid(reader.problem);
+    if (client >= previousClient) return refuseInvalid('its publishers are not in order');
+    previousClient = client;
   }
   const deletions = reader.byte();
-  if (reader.problem !== undefined) return invalid(reader.problem);
-  if (deletions !== 0) return invalid('it deletes something');
-  if (!reader.done) return invalid('something follows its end');
+  if (reader.problem !== undefined) return refuseInvalid(reader.problem);
+  if (deletions !== 0) return refuseInvalid('it deletes something');
+  if (!reader.done) return refuseInvalid('something follows its end');
   return ok(structs);
 }
 
@@ -91,7 +91,7 @@ function readPart(reader: ByteReader, structs: Struct[]): number {
   const first = reader.uint(maxClock - count);
   for (let i = 0; i < count && reader.problem === undefined; i += 1) {
     const shape = reader.byte();
-    if (shape !== binaryUnderKey) reader.problem ??= `it has a struct of shape ${shape}`;
+    if (shape !== keyedBinaryTag) reader.problem ??= `it has a struct of shape ${shape}`;
     const root =
       reader.uint(parentByRootName) === parentByRootName ? reader.ascii(maxKeyBytes) : '';
     if (root !== rootName) reader.problem ??= `it writes outside of '${rootName}'`;
@@ -112,29 +112,32 @@ export function encodeVector(next: ReadonlyMap<number, number>): Uint8Array {
   return writer.finish();
 }
 
-/** Decodes a state vector into each client's first missing clock. Code: `invalid`, also beyond a limit. */
+/** Decodes a state vector into each client's first missing clock. Code: `refuseInvalid`, also beyond a limit. */
 export function decodeVector(
   bytes: Uint8Array,
 ): Result<ReadonlyMap<number, number>, Refusal<'invalid'>> {
-  if (bytes.length > maxVectorBytes) return invalid('it is too long');
+  if (bytes.length > maxVectorBytes) return refuseInvalid('it is too long');
   const reader = new ByteReader(bytes);
   const next = new Map<number, number>();
-  let above = Number.POSITIVE_INFINITY;
+  let previousClient = Number.POSITIVE_INFINITY;
   for (let left = reader.uint(maxVectorClients); left > 0; left -= 1) {
     const client = reader.uint(maxClient);
     const clock = reader.uint(maxClock);
     if (reader.problem !== undefined) break;
-    if (client >= above) return invalid('its publishers are not in order');
-    above = client;
+    if (client >= previousClient) return refuseInvalid('its publishers are not in order');
+    previousClient = client;
     next.set(client, clock);
   }
-  if (reader.problem !== undefined) return invalid(reader.problem);
-  return reader.done ? ok(next) : invalid('something follows its end');
+  if (reader.problem !== undefined) return refuseInvalid(reader.problem);
+  return reader.done ? ok(next) : refuseInvalid('something follows its end');
 }
 
-function invalid(what: string): { readonly ok: false; readonly error: Refusal<'invalid'> } {
+function refuseInvalid(problem: string): {
+  readonly ok: false;
+  readonly error: Refusal<'invalid'>;
+} {
   return refuse(
     'invalid',
-    `not an update or vector of this cluster: ${what}. Nothing was changed; check which version the sending peer runs.`,
+    `not an update or vector of this cluster: ${problem}. Nothing was changed; check which version the sending peer runs.`,
   );
 }

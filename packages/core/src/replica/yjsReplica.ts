@@ -8,20 +8,20 @@ import { equalBytes, type Signer, type Verify } from '../crypto/index.ts';
 import type { NetworkId } from '../crypto/types.ts';
 import { checkEntry, encodeEntry, type RecordId, type SignedEntry } from '../entries/index.ts';
 import { ok, type Refusal, type Result, refuse } from '../result.ts';
-import { Bodies, DocPlace, inDoc, type ReadAgain, readOr } from './bodies.ts';
+import { Bodies, DocPosition, notEvicted, type ReadAgain, readOrFallback } from './bodies.ts';
 import { ReplicaCore } from './core.ts';
-import { CoreReplica, receivedOf, refusedWhole } from './coreReplica.ts';
-import { clientIdOf, keyOf, sealEnvelope } from './envelope.ts';
-import { checkSigned, openStructs, openTrusted, type ValidationRules } from './gate.ts';
+import { acceptedResult, CoreReplica, rejectedResult } from './coreReplica.ts';
+import { clientIdOf, positionKey, wrapInEnvelope } from './envelope.ts';
+import { checkSigned, decodeTrusted, type ValidationRules, validateStructs } from './gate.ts';
 import type { Ledger } from './ledger.ts';
 import { defaultDiffBytes, maxKeyBytes, maxUpdateBytes, maxUpdateEntries } from './limits.ts';
 import {
-  inParts,
-  Loading,
-  loadedAtOnce,
+  collectValues,
+  inBatches,
+  LoadQueue,
+  loadBatchLimits,
   type Source,
   type StoredStruct,
-  sound,
 } from './loading.ts';
 import type { Packer } from './outgoing.ts';
 import type { Place, Portion, Received, Sender, Update, Vector } from './types.ts';
@@ -46,7 +46,7 @@ function yjsPacker(publisher: Publisher, bodies: Bodies): Packer {
   return {
     client: publisher.client,
     publisher: publisher.signer.member,
-    keep: (place, first) => new DocPlace(place, bodies, first as DocPlace | undefined),
+    keep: (position, first) => new DocPosition(position, bodies, first as DocPosition | undefined),
     idOf: (entry) => {
       const shape = checkEntry(entry);
       const checked = shape.ok ? checkSigned(entry, publisher) : shape;
@@ -65,20 +65,20 @@ function pack(
   entries: ReadonlyMap<string, SignedEntry>,
 ): { readonly update: Uint8Array; readonly places: readonly Place[] } {
   const { network, signer, storeId, client } = publisher;
-  const places: Place[] = [];
+  const positions: Place[] = [];
   const structs: Struct[] = [];
   let bytes = 0;
   for (const [id, entry] of entries) {
     const publisher = signer.member;
-    const place = { client, publisher, clock: first + places.length, id, entry };
-    const value = sealEnvelope(network, signer, storeId, place, encodeEntry(entry));
-    const key = keyOf(place);
+    const position = { client, publisher, clock: first + positions.length, id, entry };
+    const value = wrapInEnvelope(network, signer, storeId, position, encodeEntry(entry));
+    const key = positionKey(position);
     bytes += structOverhead + key.length + value.length;
-    if (places.length === maxUpdateEntries || bytes > maxUpdateBytes) break;
-    places.push({ ...place, bytes: key.length + value.length });
-    structs.push({ client, clock: place.clock, key, value });
+    if (positions.length === maxUpdateEntries || bytes > maxUpdateBytes) break;
+    positions.push({ ...position, bytes: key.length + value.length });
+    structs.push({ client, clock: position.clock, key, value });
   }
-  return { update: encodeUpdate(structs), places };
+  return { update: encodeUpdate(structs), places: positions };
 }
 
 /** Options of `createYjsReplica`. */
@@ -135,40 +135,47 @@ export class YjsReplica extends CoreReplica {
 
   receive(update: Update, sender?: Sender): Received {
     if (!(update instanceof Uint8Array)) {
-      return refusedWhole(refuse('invalid', 'a plain update was given to a Yjs replica').error);
+      return rejectedResult(refuse('invalid', 'a plain update was given to a Yjs replica').error);
     }
     const structs = decodeUpdate(update);
-    if (!structs.ok) return refusedWhole(structs.error);
+    if (!structs.ok) return rejectedResult(structs.error);
     // Count the omitted keys towards the size limit, because they are added before storing. A stored update above the
     // limit could not be loaded again.
     const keyless = structs.value.filter(({ key }) => key === '');
     if (update.length + maxKeyBytes * keyless.length > maxUpdateBytes) {
-      return refusedWhole(refuse('invalid', 'an update is too long; nothing was changed').error);
+      return rejectedResult(refuse('invalid', 'an update is too long; nothing was changed').error);
     }
     const prepared = this.core.outgoing.placesOf(update);
-    const places = prepared === undefined ? this.#open(structs.value) : ok(prepared);
-    if (!places.ok) return refusedWhole(places.error);
-    const fault = this.faultOf(sender, places.value);
-    if (fault !== undefined) return refusedWhole(fault);
-    const accepted = this.core.accept(places.value, prepared !== undefined, sender !== undefined);
-    if (accepted.places.length === 0) return receivedOf(accepted, undefined);
+    const positions = prepared === undefined ? this.#validate(structs.value) : ok(prepared);
+    if (!positions.ok) return rejectedResult(positions.error);
+    const fault = this.faultOf(sender, positions.value);
+    if (fault !== undefined) return rejectedResult(fault);
+    const accepted = this.core.accept(
+      positions.value,
+      prepared !== undefined,
+      sender !== undefined,
+    );
+    if (accepted.places.length === 0) return acceptedResult(accepted, undefined);
     const isFullyAccepted = prepared !== undefined && prepared.length === accepted.places.length;
-    const fresh = structsAt(structs.value, accepted.places);
-    return receivedOf(accepted, this.#bodies.add(fresh, isFullyAccepted ? update : undefined));
+    const newStructs = structsAt(structs.value, accepted.places);
+    return acceptedResult(
+      accepted,
+      this.#bodies.add(newStructs, isFullyAccepted ? update : undefined),
+    );
   }
 
   sent(update: Update, since: number = Number.POSITIVE_INFINITY): Update {
     const structs = update instanceof Uint8Array ? decodeUpdate(update) : undefined;
     if (!structs?.ok) throw new Error('no update of this replica');
     const keyless = structs.value.map((struct) => ({ ...struct, key: '' }));
-    const before = readOr(
-      () => this.before(structs.value[0], since).map((place) => structOf(place, '')),
+    const before = readOrFallback(
+      () => this.before(structs.value[0], since).map((position) => structOf(position, '')),
       [],
     );
-    const whole = encodeUpdate([...before, ...keyless]);
+    const withEarlier = encodeUpdate([...before, ...keyless]);
     // Gossip does not send an update larger than `defaultDiffBytes`. If prepending the log's earlier positions exceeds
     // that size, send the update without them.
-    return whole.length <= defaultDiffBytes ? whole : encodeUpdate(keyless);
+    return withEarlier.length <= defaultDiffBytes ? withEarlier : encodeUpdate(keyless);
   }
 
   /**
@@ -181,45 +188,46 @@ export class YjsReplica extends CoreReplica {
     if (source !== undefined && this.doc.store.clients.size > 0)
       throw new Error('what is shelved is loaded before anything else');
     const problems = new Set<string>();
-    const loading = new Loading(this.core.log);
-    let places = 0;
-    const place = (structs: readonly StoredStruct[]): void => {
-      const opened = sound(structs.map(openTrusted), problems);
-      const fresh = structsAt(structs, this.core.accept(opened, false, false).places);
-      for (const { client, clock, stored } of fresh)
-        (this.#placeAt(client, clock) as DocPlace).stored = stored;
-      const inMemory = fresh.filter(({ stored }) => stored === inDoc);
-      for (const part of inParts(inMemory, () => 0, { size: 0, count: maxUpdateEntries }))
+    const queue = new LoadQueue(this.core.log);
+    let positions = 0;
+    const position = (structs: readonly StoredStruct[]): void => {
+      const decoded = collectValues(structs.map(decodeTrusted), problems);
+      const newStructs = structsAt(structs, this.core.accept(decoded, false, false).places);
+      for (const { client, clock, stored } of newStructs)
+        (this.#positionAt(client, clock) as DocPosition).updateNumber = stored;
+      const inMemory = newStructs.filter(({ stored }) => stored === notEvicted);
+      for (const part of inBatches(inMemory, () => 0, { size: 0, count: maxUpdateEntries }))
         this.#bodies.add(part);
-      places += fresh.length;
+      positions += newStructs.length;
     };
     const structsOf = (update: Uint8Array): readonly StoredStruct[] => {
-      const [structs = []] = sound([decodeUpdate(update)], problems);
-      const stored = source?.numberOf(update) ?? inDoc;
+      const [structs = []] = collectValues([decodeUpdate(update)], problems);
+      const stored = source?.numberOf(update) ?? notEvicted;
       return structs.map((struct) => ({ ...struct, stored }));
     };
-    for (const part of inParts(updates, ({ length }) => length, loadedAtOnce)) {
-      loading.add(part.flatMap(structsOf), place);
+    for (const part of inBatches(updates, ({ length }) => length, loadBatchLimits)) {
+      queue.add(part.flatMap(structsOf), position);
       for (const update of part) source?.release(update);
     }
-    if (loading.left > 0) problems.add(`${loading.left} entries lack what comes before them`);
-    return { places, problems: [...problems] };
+    if (queue.waitingCount > 0)
+      problems.add(`${queue.waitingCount} entries lack what comes before them`);
+    return { places: positions, problems: [...problems] };
   }
 
   override get(id: RecordId): SignedEntry | undefined {
-    return readOr(() => super.get(id), undefined);
+    return readOrFallback(() => super.get(id), undefined);
   }
 
   override taken(): ReadonlySet<RecordId> {
-    return readOr(() => super.taken(), new Set<RecordId>());
+    return readOrFallback(() => super.taken(), new Set<RecordId>());
   }
 
   override republish(ids: Iterable<RecordId>): Update | undefined {
-    return readOr(() => super.republish(ids), undefined);
+    return readOrFallback(() => super.republish(ids), undefined);
   }
 
   override portion(vector: Vector, maxBytes?: number): Portion | undefined {
-    return readOr(() => super.portion(vector, maxBytes), undefined);
+    return readOrFallback(() => super.portion(vector, maxBytes), undefined);
   }
 
   /**
@@ -227,7 +235,7 @@ export class YjsReplica extends CoreReplica {
    * it, and only a checkpoint changes it.
    */
   override proof(): Update | undefined {
-    this.#proof ??= readOr(() => super.proof(), undefined);
+    this.#proof ??= readOrFallback(() => super.proof(), undefined);
     return this.#proof;
   }
 
@@ -236,30 +244,30 @@ export class YjsReplica extends CoreReplica {
    * are read again on demand. Set `isMoved` for an update from a `snapshot` that has replaced the stored updates.
    */
   shelve(update: Uint8Array, stored: number, isMoved = false): void {
-    this.#bodies.shelve(update, { stored, isMoved }, (client, clock) =>
-      this.#placeAt(client, clock),
+    this.#bodies.evict(update, { stored, isMoved }, (client, clock) =>
+      this.#positionAt(client, clock),
     );
   }
 
   /** All logs, as updates of at most `maxBytes` each. A database can replace its stored updates with these. */
   *snapshot(maxBytes: number = maxUpdateBytes): Generator<Uint8Array> {
     const limits = { size: Math.min(maxBytes, maxUpdateBytes), count: maxUpdateEntries };
-    for (const places of inParts(this.core.log.missing(new Map()), this.sizeOf, limits)) {
-      yield encodeUpdate(places.map((place) => structOf(place, keyOf(place))));
+    for (const positions of inBatches(this.core.log.missing(new Map()), this.sizeOf, limits)) {
+      yield encodeUpdate(positions.map((position) => structOf(position, positionKey(position))));
     }
   }
 
-  protected override dropBodies(places: readonly Place[]): void {
+  protected override dropBodies(positions: readonly Place[]): void {
     this.#proof = undefined;
-    this.#bodies.drop(places as readonly DocPlace[]);
+    this.#bodies.drop(positions as readonly DocPosition[]);
   }
 
   protected override sizeOf({ bytes = 0 }: Place): number {
     return structOverhead + bytes;
   }
 
-  protected override write(places: readonly Place[]): Uint8Array {
-    return encodeUpdate(places.map((place) => structOf(place, '')));
+  protected override write(positions: readonly Place[]): Uint8Array {
+    return encodeUpdate(positions.map((position) => structOf(position, '')));
   }
 
   protected override writeVector(next: ReadonlyMap<number, number>): Uint8Array {
@@ -272,40 +280,42 @@ export class YjsReplica extends CoreReplica {
   }
 
   /** Validates structs. Skips those already held byte for byte, because gossip delivers most of them twice. */
-  #open(structs: readonly Struct[]): Result<readonly Place[], Refusal<'invalid'>> {
-    return openStructs(
-      structs.filter((struct) => !this.#holds(struct)),
+  #validate(structs: readonly Struct[]): Result<readonly Place[], Refusal<'invalid'>> {
+    return validateStructs(
+      structs.filter((struct) => !this.#hasIdentical(struct)),
       this.#rules,
     );
   }
 
-  #holds({ client, clock, key, value }: Struct): boolean {
-    const place = this.#placeAt(client, clock);
-    if (place === undefined || (key !== '' && key !== keyOf(place))) return false;
-    const held = readOr(() => place.value, undefined);
-    return held !== undefined && equalBytes(held, value);
+  #hasIdentical({ client, clock, key, value }: Struct): boolean {
+    const position = this.#positionAt(client, clock);
+    if (position === undefined || (key !== '' && key !== positionKey(position))) return false;
+    const storedBytes = readOrFallback(() => position.value, undefined);
+    return storedBytes !== undefined && equalBytes(storedBytes, value);
   }
 
-  #placeAt(client: number, clock: number): DocPlace | undefined {
-    return this.core.log.at(client, clock) as DocPlace | undefined;
+  #positionAt(client: number, clock: number): DocPosition | undefined {
+    return this.core.log.at(client, clock) as DocPosition | undefined;
   }
 }
 
 /** The structs at these log positions, in order, with their keys. */
-function structsAt<S extends Struct>(structs: readonly S[], places: readonly Place[]): S[] {
-  const keys = new Map(places.map((place) => [placeName(place), keyOf(place)]));
+function structsAt<S extends Struct>(structs: readonly S[], positions: readonly Place[]): S[] {
+  const keys = new Map(
+    positions.map((position) => [positionName(position), positionKey(position)]),
+  );
   return structs.flatMap((struct) => {
-    const key = keys.get(placeName(struct));
+    const key = keys.get(positionName(struct));
     return key === undefined ? [] : [{ ...struct, key }];
   });
 }
 
-function placeName({ client, clock }: Pick<Struct, 'client' | 'clock'>): string {
+function positionName({ client, clock }: Pick<Struct, 'client' | 'clock'>): string {
   return `${client}/${clock}`;
 }
 
-/** The struct at an accepted position. The cast is safe, because `yjsPacker` keeps every position as a `DocPlace`. */
-function structOf(place: Place, key: string): Struct {
-  const { client, clock, value } = place as DocPlace;
+/** The struct at an accepted position. The cast is safe, because `yjsPacker` keeps every position as a `DocPosition`. */
+function structOf(position: Place, key: string): Struct {
+  const { client, clock, value } = position as DocPosition;
   return { client, clock, key, value };
 }

@@ -12,7 +12,7 @@ import { fakeSigner } from '../../crypto/index.ts';
 import { alarm } from '../../diagnostics/index.ts';
 import { signGiveUp } from '../../entries/index.ts';
 import { type Levels, signLevel } from '../../membership/levels.ts';
-import { baseAt, entriesAfterCut, wholeCut } from '../../replica/checkpoints.ts';
+import { baseAt, currentCut, entriesAfterCut } from '../../replica/checkpoints.ts';
 import { encodeVector } from '../../replica/wire.ts';
 import { quarantine } from '../blocks/index.ts';
 import { alarmsOf, remediesOf, waitingOf } from '../reducer/index.ts';
@@ -330,7 +330,7 @@ describe('outdated proposals', () => {
     return [1, 2, 3, 4, 5, 6].flatMap((round) => {
       announce(cluster, 'a');
       cluster.advance(1_000);
-      const cut = wholeCut(replica);
+      const cut = currentCut(replica);
       const base = baseAt(replica, cut) as Base;
       const choice = { generation: base.generation, round, id: baseId(base) };
       return [

@@ -4,7 +4,7 @@ import { expect, it } from 'vitest';
 import { type Base, buildCheckpoint } from '../../checkpoint/index.ts';
 import { fakeSigner } from '../../crypto/index.ts';
 import { signRevocation } from '../../entries/index.ts';
-import { adoptCheckpoint, baseAt, wholeCut } from '../../replica/checkpoints.ts';
+import { adoptCheckpoint, baseAt, currentCut } from '../../replica/checkpoints.ts';
 import type { Update } from '../../replica/types.ts';
 import { announcements, founder, network } from '../reducer/testEntries.ts';
 import { TestNode } from '../reducer/testNode.ts';
@@ -14,7 +14,7 @@ import { beginAdoption } from './take.ts';
 function cloned() {
   const clone = emptyReplica(founder);
   clone.receive(clone.prepare(announcements(...'abcdefgh')) as Update);
-  const checkpoint = buildCheckpoint(baseAt(clone, wholeCut(clone)) as Base, 1, new Map());
+  const checkpoint = buildCheckpoint(baseAt(clone, currentCut(clone)) as Base, 1, new Map());
   const node = new TestNode();
   node.start();
   const body = { name: 'a', zone: '', store: 'sa', nodeAddresses: [], dial: [] };

@@ -9,9 +9,9 @@
 import type { Checkpoint } from '../../checkpoint/index.ts';
 import {
   adoptSuccessor,
-  carriedTo,
-  preparingSuccessor,
-  strandedBy,
+  carryOverFor,
+  prepareSuccessor,
+  strandedEntryIds,
 } from '../../replica/checkpoints.ts';
 import { checkpointTuning, type Input } from '../contract/index.ts';
 import { gossipUpdate } from '../replication/index.ts';
@@ -48,7 +48,7 @@ export function beginAdoption(
     isDeferred: true,
   };
   if (slice.successor !== undefined) return storeIfReady(turn);
-  startJob(turn, preparingSuccessor(turn.env.replica, target), (laterTurn, successor) => {
+  startJob(turn, prepareSuccessor(turn.env.replica, target), (laterTurn, successor) => {
     slice.successor = successor;
     storeIfReady(laterTurn);
   });
@@ -58,7 +58,7 @@ function storeIfReady(turn: Turn): void {
   const { taking, successor } = checkpointState(turn);
   if (successor === undefined) return;
   if (taking?.isDeferred !== true || republishLateEntries(turn)) return;
-  const carriedOver = carriedTo(turn.env.replica, successor);
+  const carriedOver = carryOverFor(turn.env.replica, successor);
   if (carriedOver !== undefined && turn.state.inFlight !== undefined) return;
   checkpointState(turn).carried = carriedOver;
   taking.isDeferred = false;
@@ -78,7 +78,7 @@ function republishLateEntries(turn: Turn): boolean {
   const { rescues = 0 } = taking;
   const intents = [...state.queue, ...(state.inFlight?.applied.map(({ intent }) => intent) ?? [])];
   if (rescues > 0 && intents.some(({ kind }) => kind === 'republish')) return true;
-  const ids = rescues < maxRepublishWrites ? strandedBy(env.replica, successor) : [];
+  const ids = rescues < maxRepublishWrites ? strandedEntryIds(env.replica, successor) : [];
   if (ids.length === 0) return false;
   taking.rescues = rescues + 1;
   queueIntent(turn, { kind: 'republish', ids });

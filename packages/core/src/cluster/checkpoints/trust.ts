@@ -12,10 +12,10 @@ import { baseId, type Checkpoint, readCheckpointInSlices } from '../../checkpoin
 import type { MemberId } from '../../crypto/index.ts';
 import { alarm } from '../../diagnostics/index.ts';
 import {
-  computingBase,
-  continues,
+  computeBaseInSlices,
   countIndependent,
   cutOf,
+  followsCheckpoint,
   verifiedVoters,
 } from '../../replica/checkpoints.ts';
 import type { Work } from '../../work.ts';
@@ -91,7 +91,7 @@ function* verifyDownload(
 
 function* isComputable(turn: Turn, { id, base }: Checkpoint): Work<boolean> {
   if (checkpointState(turn).computed.has(id)) return true;
-  const own = yield* computingBase(turn.env.replica, cutOf(base));
+  const own = yield* computeBaseInSlices(turn.env.replica, cutOf(base));
   return own !== undefined && baseId(own) === id;
 }
 
@@ -114,7 +114,7 @@ function isBetterOffer(turn: Turn, one: OfferedCheckpoint, other: OfferedCheckpo
 
 function trustLevel(turn: Turn, offered: OfferedCheckpoint): TrustLevel {
   const { state, env } = turn;
-  if (!continues(env.replica, offered.checkpoint.base)) return 'unconfirmed';
+  if (!followsCheckpoint(env.replica, offered.checkpoint.base)) return 'unconfirmed';
   const { epoch, members, quorum } = guardiansOf(state);
   // Only a node in epoch 1 counts as joining. Having no guardians is not enough: after a census, a node may store its
   // register alone although it knows other members.
@@ -185,7 +185,7 @@ export function adoptOfferIfTrusted(turn: Turn): number {
   if (verdict === 'confirmed' || env.nowMs >= atMs) beginAdoption(turn, offered.checkpoint, false);
   else if (env.nowMs - offered.sinceMs >= alarmAfterHeartbeats * state.tuning.heartbeatMs) {
     const { id, generation, base } = offered.checkpoint;
-    const cause = continues(env.replica, base) ? 'unconfirmed' : 'conflict';
+    const cause = followsCheckpoint(env.replica, base) ? 'unconfirmed' : 'conflict';
     replaceOfferAlarm(turn, id, alarm('checkpoint', cause, { id, generation }));
   }
   return atMs;

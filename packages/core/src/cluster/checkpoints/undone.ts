@@ -8,7 +8,7 @@ import type { Base, Checkpoint } from '../../checkpoint/index.ts';
 import type { MemberId } from '../../crypto/index.ts';
 import { alarm } from '../../diagnostics/index.ts';
 import type { BaseRecord, OwnershipView } from '../../ownership/types.ts';
-import { wholeCut } from '../../replica/checkpoints.ts';
+import { currentCut } from '../../replica/checkpoints.ts';
 import { currentMembers } from '../members/index.ts';
 import { clearAlarm, findAlarm, raiseAlarm, type Turn } from '../state/index.ts';
 import { checkpointState } from './state.ts';
@@ -42,7 +42,7 @@ function undoesCensus(turn: Turn, base: Base): boolean {
 
 /** The members that have published entries before the base's cut which this node lacks. */
 function missedPublishers({ env }: Turn, { logs }: Base): ReadonlySet<MemberId> {
-  const own = wholeCut(env.replica);
+  const own = currentCut(env.replica);
   const missed = logs.filter(({ client, next }) => next > (own.get(client) ?? 0));
   return new Set(missed.map(({ publisher }) => publisher));
 }

@@ -26,14 +26,14 @@ import {
 import type { MemberId } from '../../crypto/index.ts';
 import type { SignedEntry } from '../../entries/index.ts';
 import {
-  computingBase,
+  computeBaseInSlices,
+  currentCut,
   cutOf,
+  entriesAfterBase,
   entriesAfterCut,
-  entriesLeftBy,
   hasCut,
-  isHarmless,
+  isSafeToAdopt,
   publishersAt,
-  wholeCut,
 } from '../../replica/checkpoints.ts';
 import { decodeVector, encodeVector } from '../../replica/wire.ts';
 import type { Work } from '../../work.ts';
@@ -260,7 +260,7 @@ function isAcceptable(
  */
 function predatesMember(turn: Turn, { cuts }: Proposal): boolean {
   const { replica } = turn.env;
-  const publishers = publishersAt(replica, wholeCut(replica));
+  const publishers = publishersAt(replica, currentCut(replica));
   return [...cuts.values()].every((bytes) => {
     const cut = decodeVector(bytes);
     if (!cut.ok) return true;
@@ -282,9 +282,9 @@ function isValidBase(turn: Turn, computed: ComputedBase): boolean {
   if (lacksMember(turn, (member) => voters.has(member))) return false;
   // The cut must remove at least half of the entries. A faulty member could otherwise waste every generation on a cut
   // that removes nothing.
-  if (2 * entriesLeftBy(replica, computed.base) > entriesAfterCut(replica)) return false;
+  if (2 * entriesAfterBase(replica, computed.base) > entriesAfterCut(replica)) return false;
   if (computed.isHarmless === undefined && !isComputing(turn))
-    startJob(turn, isHarmless(replica, computed.base), (_, verdict) => {
+    startJob(turn, isSafeToAdopt(replica, computed.base), (_, verdict) => {
       computed.isHarmless = verdict;
     });
   return computed.isHarmless === true;
@@ -355,7 +355,7 @@ function newBase(turn: Turn): Base | undefined {
   const slice = checkpointState(turn);
   if (slice.draft?.turn !== slice.turn) {
     slice.draft = undefined;
-    startJob(turn, computingBase(replica, wholeCut(replica)), (laterTurn, base) => {
+    startJob(turn, computeBaseInSlices(replica, currentCut(replica)), (laterTurn, base) => {
       slice.draft = {
         turn: slice.turn,
         computed: base && cacheBase(laterTurn, baseId(base), base),
@@ -381,7 +381,7 @@ export function computedBase(turn: Turn, { id, cuts }: Proposal): ComputedBase |
     if (env.nowMs < (computeAtMs.get(proposer) ?? 0)) continue;
     const cut = decodeVector(bytes);
     if (!cut.ok || !hasCut(env.replica, cut.value)) continue;
-    startJob(turn, computingBase(env.replica, cut.value), (laterTurn, base) => {
+    startJob(turn, computeBaseInSlices(env.replica, cut.value), (laterTurn, base) => {
       const matchesId = base !== undefined && baseId(base) === id;
       if (!matchesId || computed.size >= maxCachedBases)
         computeAtMs.set(proposer, laterTurn.env.nowMs + state.tuning.heartbeatMs);

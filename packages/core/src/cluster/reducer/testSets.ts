@@ -3,7 +3,7 @@ import { type Base, Tombstones } from '../../checkpoint/index.ts';
 import { fakeVerify } from '../../crypto/index.ts';
 import type { MemberId } from '../../crypto/types.ts';
 import { genesisRecords } from '../../membership/genesis.ts';
-import { adoptCheckpoint, baseAt, wholeCut } from '../../replica/checkpoints.ts';
+import { adoptCheckpoint, baseAt, currentCut } from '../../replica/checkpoints.ts';
 import { createLedger, createPlainReplica, type PlainReplica } from '../../replica/index.ts';
 import { genesis, network } from './testEntries.ts';
 
@@ -25,7 +25,7 @@ export function moveToGeneration(
   retired: readonly MemberId[] = [],
 ): void {
   const tombstones = new Tombstones().with(retired);
-  const base = { ...(baseAt(replica, wholeCut(replica)) as Base), generation, tombstones };
+  const base = { ...(baseAt(replica, currentCut(replica)) as Base), generation, tombstones };
   const id = generation.toString(16).padStart(64, '0');
   const decision = { round: 1, votes: new Map(), bytes: new Uint8Array() };
   adoptCheckpoint(replica, { id, generation, base, ...decision });

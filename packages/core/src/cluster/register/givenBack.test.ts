@@ -3,7 +3,7 @@ import { type Base, buildCheckpoint } from '../../checkpoint/index.ts';
 import { heldPrefixes } from '../../estate/index.ts';
 import { certificateOf, proofOf, setOf } from '../../register/fixtures.ts';
 import { enlistedRecord, guardianKey } from '../../register/index.ts';
-import { adoptCheckpoint, baseAt, wholeCut } from '../../replica/checkpoints.ts';
+import { adoptCheckpoint, baseAt, currentCut } from '../../replica/checkpoints.ts';
 import { TestCluster } from '../reducer/testCluster.ts';
 import {
   founder,
@@ -144,7 +144,7 @@ describe('a register that a census returns to its owner', () => {
       const past = { guardians: setOf(2, 'c', 'd'), holdings: [grantedHolding(accepted)] };
       const node = new TestNode({ member: 'b', past });
       node.preload(...records);
-      const base = baseAt(node.replica, wholeCut(node.replica)) as Base;
+      const base = baseAt(node.replica, currentCut(node.replica)) as Base;
       adoptCheckpoint(node.replica, buildCheckpoint(base, 1, new Map()));
       node.start();
       node.receiveGossip(restoreProof('b', 2, 'c'));

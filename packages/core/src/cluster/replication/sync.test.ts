@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { fakeSigner, fakeVerify } from '../../crypto/index.ts';
 import { firstEstate } from '../../estate/index.ts';
 import { grant } from '../../replica/fixtures.ts';
-import { kinds, type Make, publish } from '../../replica/testReplicas.ts';
+import { kinds, publish, type ReplicaFactory } from '../../replica/testReplicas.ts';
 import type { Input, Message } from '../contract/index.ts';
 import { step } from '../reducer/index.ts';
 import { announcements, grantRecord } from '../reducer/testEntries.ts';
@@ -11,7 +11,7 @@ import { createPublisher } from '../reducer/testPublisher.ts';
 import { createNode } from '../state/index.ts';
 
 /** A started node on a replica of this kind, and what it says to its one peer. */
-function nodeOf(make: Make, member: string, peer: string) {
+function nodeOf(make: ReplicaFactory, member: string, peer: string) {
   const replica = make(member);
   const signer = fakeSigner(member);
   const authorities = [member];

@@ -3,7 +3,7 @@
 import type { Base, Checkpoint } from '../../checkpoint/index.ts';
 import type { MemberId } from '../../crypto/index.ts';
 import type { Successor } from '../../replica/adopt.ts';
-import type { Carried } from '../../replica/checkpoints.ts';
+import type { CarryOver } from '../../replica/checkpoints.ts';
 import type { Work } from '../../work.ts';
 
 /** Which checkpoint a peer has. Before the first, the generation is 0 and the id is empty. */
@@ -126,7 +126,7 @@ export interface CheckpointWork extends Checkpoints {
   /** The content that continues from the checkpoint that this node is adopting, once it is built. */
   successor?: Successor | undefined;
   /** What is being stored with that checkpoint. While it is set, no `persist` starts. */
-  carried?: Carried | undefined;
+  carried?: CarryOver | undefined;
 }
 
 /**

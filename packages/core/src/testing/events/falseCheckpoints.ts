@@ -18,7 +18,7 @@ import type { Message } from '../../cluster/contract/index.ts';
 import { guardiansOf } from '../../cluster/register/index.ts';
 import { fakeSigner, type Signer } from '../../crypto/index.ts';
 import { entryId, type SignedEntry, signAdmission } from '../../entries/index.ts';
-import { baseAt, cutOf, wholeCut } from '../../replica/checkpoints.ts';
+import { baseAt, currentCut, cutOf } from '../../replica/checkpoints.ts';
 import { maxLogs } from '../../replica/limits.ts';
 import type { Update } from '../../replica/types.ts';
 import { encodeVector } from '../../replica/wire.ts';
@@ -145,7 +145,7 @@ function deliverMessage(attacker: Machine, target: Machine, message: Message): v
 /** The content of a checkpoint that would cover all the node's entries. Undefined if the cluster makes none. */
 function nextBase({ state, replica }: Machine): Base | undefined {
   if (replica === undefined || state?.tuning.checkpointEntries === undefined) return undefined;
-  return baseAt(replica, wholeCut(replica));
+  return baseAt(replica, currentCut(replica));
 }
 
 /**

@@ -1,7 +1,7 @@
 /** How a restarted agent gets its replica: from the previous process, from its disk, or from what nodes share. */
 import type { RecordId } from '../../entries/types.ts';
 import { CoreReplica } from '../../replica/coreReplica.ts';
-import { enter, type Ledger } from '../../replica/ledger.ts';
+import { addToLedger, type Ledger } from '../../replica/ledger.ts';
 import { Log } from '../../replica/log.ts';
 import { PlainReplica, type PlainSnapshot } from '../../replica/plainReplica.ts';
 import type { Place, Replica, Update } from '../../replica/types.ts';
@@ -95,7 +95,7 @@ export class ReplicaMemory implements Handover {
   private load(disk: Disk): Replica {
     if (this.isNew) {
       const ledger = this.source.ledger();
-      for (const { entry } of placesInLedger(disk.updates)) enter(ledger, entry);
+      for (const { entry } of placesInLedger(disk.updates)) addToLedger(ledger, entry);
       this.spare = { ledger, updates: disk.updates.length, others: [] };
       this.isNew = false;
     }
@@ -115,7 +115,7 @@ export class ReplicaMemory implements Handover {
     const spare = isUsable ? this.spare : undefined;
     const ledger = spare?.ledger ?? this.source.ledger();
     const missing = disk.updates.slice(spare?.updates ?? 0, updates);
-    for (const { entry } of placesInLedger(missing)) enter(ledger, entry);
+    for (const { entry } of placesInLedger(missing)) addToLedger(ledger, entry);
     return ledger;
   }
 }

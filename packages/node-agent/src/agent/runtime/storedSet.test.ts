@@ -7,7 +7,7 @@ import {
   type Base,
   baseAt,
   buildCheckpoint,
-  wholeCut,
+  currentCut,
 } from '@hedgerow/core/internal/checkpoint';
 import { expect, it, onTestFinished } from 'vitest';
 import { silent } from '../../contract/log.ts';
@@ -60,7 +60,7 @@ it('a set is loaded from its checkpoint and the later entries, compacted or not'
     must(store.appendUpdates(updates));
   };
   publish(200);
-  const checkpoint = buildCheckpoint(baseAt(first, wholeCut(first)) as Base, 1, new Map());
+  const checkpoint = buildCheckpoint(baseAt(first, currentCut(first)) as Base, 1, new Map());
   publish(200);
   const last = signMember(signerOf(key), { ...said, sequence: sequence + 1 });
   const carried = first.prepare([last]) as Uint8Array;

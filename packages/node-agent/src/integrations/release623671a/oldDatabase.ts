@@ -2,7 +2,7 @@
 import { createHash } from 'node:crypto';
 import type { DatabaseSync } from 'node:sqlite';
 import { must, ok, type Result, refuse } from '@hedgerow/core';
-import { membersOf623671a } from '@hedgerow/core/internal/release623671a';
+import { readV010Members } from '@hedgerow/core/internal/release623671a';
 import { decode } from 'cborg';
 import * as z from 'zod';
 import { exportFormat, type NodeExport, type Part, partShape, poolShape } from './nodeExport.ts';
@@ -61,7 +61,7 @@ function readStored(database: DatabaseSync): NodeExport {
   const [, { cluster, pools, founders }] = genesisShape.parse(decode(genesis));
   const estate = readEstate(database, member);
   const updates = all('SELECT bytes FROM updates').map((row) => bytes.parse(row['bytes']));
-  const { names, gone } = must(membersOf623671a(updates));
+  const { names, gone } = must(readV010Members(updates));
   // Also collect members from the registers. The replicated set is stored lazily, so it may lack some after a crash.
   const known = new Set([
     member,
