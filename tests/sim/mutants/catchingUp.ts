@@ -3,7 +3,7 @@ import { fakeSigner } from '@hedgerow/core/crypto';
 import type { Cluster, SimNode } from '@hedgerow/core/testing';
 import { signAdmission } from '../../../packages/core/src/entries/index.ts';
 import { networkIdOf } from '../../../packages/core/src/membership/genesis.ts';
-import { offer } from '../../../packages/core/src/testing/events/falseCheckpoints.ts';
+import { offerForgedCheckpoint } from '../../../packages/core/src/testing/events/falseCheckpoints.ts';
 import { authorityName } from '../../../packages/core/src/testing/world/genesis.ts';
 import {
   absent,
@@ -96,7 +96,7 @@ function founderMissesFirst(all: Testing): string | undefined {
 function keepsOffering(byzantine: SimNode, target: SimNode, helpers = ownKeys): void {
   byzantine.cluster.links.cut(byzantine, target);
   wait(byzantine.cluster, 1_000);
-  offer(byzantine, target, baseOf(byzantine), helpers);
+  offerForgedCheckpoint(byzantine, target, baseOf(byzantine), helpers);
 }
 
 /** What is wrong after a false offer has stood for a while. The target must have asked an operator. */
@@ -161,7 +161,7 @@ function sponsorAgainstJoining(all: Testing): string | undefined {
   for (const node of cluster.nodes) if (node !== joining) separate(cluster, node, joining);
   joining.start();
   joining.take({ type: 'connected', peer: byzantine.member });
-  offer(byzantine, joining, { ...baseOf(byzantine), generation: 1_000 }, ownKeys);
+  offerForgedCheckpoint(byzantine, joining, { ...baseOf(byzantine), generation: 1_000 }, ownKeys);
   return refused(joining) ?? agreed(cluster);
 }
 
@@ -176,7 +176,7 @@ function offeredToAll(all: Testing, isFirst: boolean): string | undefined {
   const base = { ...baseOf(byzantine), generation: 1_000 };
   for (const node of cluster.nodes.filter((each) => each !== byzantine)) {
     cluster.links.cut(byzantine, node);
-    offer(byzantine, node, base, ownKeys);
+    offerForgedCheckpoint(byzantine, node, base, ownKeys);
   }
   if (isFirst) {
     if (age(at(cluster, 0), 1)) return absent;

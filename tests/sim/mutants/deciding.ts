@@ -1,6 +1,9 @@
 // Situations in which members decide a checkpoint beside a Byzantine member or across a partition. Each returns what is
 // wrong, or nothing.
-import { falsified, propose } from '../../../packages/core/src/testing/events/falseCheckpoints.ts';
+import {
+  falsifyCheckpoint,
+  propose,
+} from '../../../packages/core/src/testing/events/falseCheckpoints.ts';
 import {
   absent,
   age,
@@ -22,7 +25,9 @@ function falseRows(all: Testing): string | undefined {
   const byzantine = at(cluster, 1);
   const base = baseOf(byzantine);
   for (let kind = 0; kind < 4; kind += 1)
-    propose(byzantine, cluster.nodes, falsified(base, byzantine, kind), { round: kind + 1 });
+    propose(byzantine, cluster.nodes, falsifyCheckpoint(base, byzantine, kind), {
+      round: kind + 1,
+    });
   wait(cluster, minute);
   if (cluster.violation !== undefined) return cluster.violation.message;
   return age(at(cluster, 0), 1) ? agreed(cluster) : 'false proposals stop checkpoints';
@@ -38,7 +43,7 @@ function wrongCutsWithoutEnd(all: Testing): string | undefined {
     const highest = byzantine.replica?.proposals?.all()[0]?.round ?? 0;
     if (step % 30 === 0 || highest > own) {
       own = highest + 1;
-      propose(byzantine, cluster.nodes, falsified(base, byzantine, 3 + 4 * own), {
+      propose(byzantine, cluster.nodes, falsifyCheckpoint(base, byzantine, 3 + 4 * own), {
         round: own,
         signs: 'nothing',
       });
@@ -53,7 +58,7 @@ function wrongCutsWithoutEnd(all: Testing): string | undefined {
 function wrongCutFirst(all: Testing): string | undefined {
   const cluster = checkpointing(all, 5, neverDueEntries);
   const [byzantine, other] = [at(cluster, 1), at(cluster, 2)];
-  propose(byzantine, cluster.nodes, falsified(baseOf(byzantine), byzantine, 0), {
+  propose(byzantine, cluster.nodes, falsifyCheckpoint(baseOf(byzantine), byzantine, 0), {
     round: 1,
     signs: 'nothing',
   });

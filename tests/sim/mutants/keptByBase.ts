@@ -2,7 +2,7 @@
 import { formatPrefix, halves, type Prefix, prefixOf } from '@hedgerow/core/address';
 import { entryId, type RecordBody, recordId, signRecord } from '@hedgerow/core/entries';
 import type { SimNode } from '@hedgerow/core/testing';
-import { inNewLog } from '../../../packages/core/src/testing/events/falseCheckpoints.ts';
+import { publishInNewLog } from '../../../packages/core/src/testing/events/falseCheckpoints.ts';
 import {
   absent,
   age,
@@ -155,7 +155,7 @@ function positionUsedTwice(all: Testing): string | undefined {
   const others = cluster.nodes.filter((node) => node !== apart);
   const [, lost] = [others, [apart]].map((side) => {
     const entry = cluster.replicas.change('default', { exclude: [] });
-    const update = inNewLog(restored, 'x', [entry]);
+    const update = publishInNewLog(restored, 'x', [entry]);
     for (const node of side) node.take({ type: 'gossip', from: restored.member, update });
     return entry;
   });

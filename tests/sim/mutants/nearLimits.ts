@@ -1,6 +1,6 @@
 // Situations at the edge of a documented limit. Each returns what is wrong, or nothing.
 import type { SimNode } from '@hedgerow/core/testing';
-import { inNewLog } from '../../../packages/core/src/testing/events/falseCheckpoints.ts';
+import { publishInNewLog } from '../../../packages/core/src/testing/events/falseCheckpoints.ts';
 import { claimsRunDir } from '../../../packages/node-agent/src/testing/claimsRunDir.ts';
 import { absent, age, agreed, checkpointing, cutOff } from './checkpointStage.ts';
 import { start, stop } from './following.ts';
@@ -19,7 +19,7 @@ function changedThroughRetiring(when: 'voting' | 'storing'): (all: Testing) => s
     wait(cluster, minute);
     forget(cluster, retiring, true);
     wait(cluster, minute);
-    const update = inNewLog(retiring, 'late', [
+    const update = publishInNewLog(retiring, 'late', [
       cluster.replicas.change('default', { disabled: true }),
     ]);
     const isDisabled = ({ replica }: SimNode): boolean =>

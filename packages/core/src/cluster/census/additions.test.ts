@@ -3,7 +3,12 @@ import { fakeSigner } from '../../crypto/index.ts';
 import { entryId, signRecord } from '../../entries/names.ts';
 import type { SignedRecord } from '../../entries/types.ts';
 import type { SimNode } from '../../testing/machine/node.ts';
-import { forceForget, grown, lose, problemsOf } from '../../testing/run/lossFixtures.ts';
+import {
+  destroyMachines,
+  forceForget,
+  ownershipProblems,
+  settledCluster,
+} from '../../testing/run/lossFixtures.ts';
 import { latestAcceptor } from '../guarding/index.ts';
 import { founder, poolRequest } from '../reducer/testEntries.ts';
 import { bootedNode } from '../reducer/testNode.ts';
@@ -23,7 +28,7 @@ test('a census takes over a pool whose addition only the guardians of the lost m
     blockLength: 26,
     subnet: 'pool',
   } as const;
-  const cluster = grown(6, 7, spare);
+  const cluster = settledCluster(6, 7, spare);
   const [first, ...others] = cluster.nodes as [SimNode, ...SimNode[]];
   const request = { type: 'membership', entries: [cluster.replicas.want(spare)] } as const;
   first.take(request);
@@ -39,11 +44,11 @@ test('a census takes over a pool whose addition only the guardians of the lost m
   const [record] = keptBy(keepers[0] as SimNode) as [SignedRecord];
   const lost = [first, ...keepers.slice(1)];
   const living = others.filter((node) => !lost.includes(node));
-  lose(cluster, lost);
+  destroyMachines(cluster, lost);
   expect(forceForget(living[0] as SimNode, lost)).toEqual(lost.map(() => done));
   expect(living.filter(knows)).toEqual(living);
   expect(living.map(({ replica }) => replica?.has(entryId(record)))).toEqual([true, true]);
-  expect(problemsOf(cluster, living)).toEqual([]);
+  expect(ownershipProblems(cluster, living)).toEqual([]);
 });
 
 test('a census ignores a forged pool addition, and publishes a genuine one only once', () => {

@@ -3,7 +3,12 @@ import { covers, prefixOf } from '../../address/index.ts';
 import { forgetRefusalText } from '../../diagnostics/index.ts';
 import { tellForget, tellGiveUp } from '../../testing/events/index.ts';
 import type { SimNode } from '../../testing/machine/node.ts';
-import { forceForget, grown, lose, problemsOf } from '../../testing/run/lossFixtures.ts';
+import {
+  destroyMachines,
+  forceForget,
+  ownershipProblems,
+  settledCluster,
+} from '../../testing/run/lossFixtures.ts';
 import { estateOf } from '../state/index.ts';
 
 const minute = 60_000;
@@ -15,12 +20,12 @@ function usesOf(node: SimNode): readonly string[] {
 
 describe('a census', () => {
   test('in a cluster of two moves all space to the survivor, with a hold-down', () => {
-    const cluster = grown(2);
+    const cluster = settledCluster(2);
     const [first, second] = cluster.nodes as [SimNode, SimNode];
     expect([...(first.replica?.view.ownedBy(second.member) ?? [])]).not.toHaveLength(0);
-    lose(cluster, [second]);
+    destroyMachines(cluster, [second]);
     expect(forceForget(first, [second])).toEqual([done]);
-    expect(problemsOf(cluster, [first])).toEqual([]);
+    expect(ownershipProblems(cluster, [first])).toEqual([]);
     expect(usesOf(first)).toContain('resting');
     cluster.runUntil(cluster.nowMs + 20 * minute);
     expect(usesOf(first)).not.toContain('resting');
@@ -32,22 +37,22 @@ describe('a census', () => {
   });
 
   test('skips the hold-down with --now', () => {
-    const cluster = grown(2);
+    const cluster = settledCluster(2);
     const [first, second] = cluster.nodes as [SimNode, SimNode];
-    lose(cluster, [second]);
+    destroyMachines(cluster, [second]);
     expect(forceForget(first, [second], true)).toEqual([done]);
     expect(usesOf(first)).not.toContain('resting');
   });
 
   test("with --now skips the hold-down of the lost member's open blocks, but not of those that it had inherited", () => {
-    const cluster = grown(6, 2);
+    const cluster = settledCluster(6, 2);
     const [first, heir, dead] = cluster.nodes as [SimNode, SimNode, SimNode];
     const committed = ({ disk }: SimNode): readonly string[] =>
       disk.register.estate.holdings.flatMap(({ use, prefix }) =>
         use === 'committed' ? [prefix] : [],
       );
     const [used, rested] = [committed(heir), committed(dead)];
-    lose(cluster, [dead]);
+    destroyMachines(cluster, [dead]);
     tellForget(heir, dead.member, false);
     cluster.runUntil(cluster.nowMs + minute);
     expect(heir.forgotten).toMatchObject([{ outcome: 'done' }]);
@@ -56,7 +61,7 @@ describe('a census', () => {
       (node) => node !== first && kept.some(({ member }) => member === node.member),
     );
     const lost = [heir, ...guardians.slice(0, 2)];
-    lose(cluster, lost);
+    destroyMachines(cluster, lost);
     expect(forceForget(first, lost, true)).toEqual(lost.map(() => done));
     const useOf = (block: string): string | undefined =>
       first.disk.register.estate.holdings.find(({ prefix }) =>
@@ -68,28 +73,28 @@ describe('a census', () => {
   });
 
   test("after three of five members are lost restores the survivors' registers, and new members can join", () => {
-    const cluster = grown(5);
+    const cluster = settledCluster(5);
     const [first, second, ...lost] = cluster.nodes as [SimNode, SimNode, ...SimNode[]];
     expect(first.state?.register.proposing?.proposer.set.members).toHaveLength(4);
-    lose(cluster, lost);
+    destroyMachines(cluster, lost);
     expect(forceForget(first, lost)).toEqual([done, done, done]);
-    expect(problemsOf(cluster, [first, second])).toEqual([]);
+    expect(ownershipProblems(cluster, [first, second])).toEqual([]);
     const later = cluster.addNode();
     later.start();
     cluster.runUntil(cluster.nowMs + 15 * minute);
     expect(later.disk.register.estate.holdings).not.toHaveLength(0);
     expect(first.state?.register.proposing?.proposer.set.members).toHaveLength(3);
-    expect(problemsOf(cluster, [first, second, later])).toEqual([]);
+    expect(ownershipProblems(cluster, [first, second, later])).toEqual([]);
     expect(cluster.violation).toBeUndefined();
   });
 
   test('restores registers whose guardians were already forgotten', () => {
-    const cluster = grown(6);
+    const cluster = settledCluster(6);
     const [first] = cluster.nodes as [SimNode];
     const kept = first.state?.register.proposing?.proposer.set.members.map(({ member }) => member);
     const lost = cluster.nodes.filter((node) => kept?.slice(-2).includes(node.member));
     const living = cluster.nodes.filter((node) => !lost.includes(node));
-    lose(cluster, lost);
+    destroyMachines(cluster, lost);
     for (const { member } of lost) {
       first.take({ type: 'forget', member, now: true });
       cluster.runUntil(cluster.nowMs + 30_000);
@@ -98,11 +103,11 @@ describe('a census', () => {
     const outcomes = forceForget(first, lost);
     expect(outcomes.every((outcome) => outcome.startsWith('done'))).toBe(true);
     cluster.runUntil(cluster.nowMs + 2 * minute);
-    expect(problemsOf(cluster, living)).toEqual([]);
+    expect(ownershipProblems(cluster, living)).toEqual([]);
   });
 
   test('accounts for unacknowledged grants to and from the lost member', () => {
-    const cluster = grown(2);
+    const cluster = settledCluster(2);
     const [first, second] = cluster.nodes as [SimNode, SimNode];
     // The first node's grant arrives but is never acknowledged. The second node's grant never reaches the replicated set.
     cluster.links.cut(second, first);
@@ -121,16 +126,16 @@ describe('a census', () => {
     expect(second.disk.register.estate.in[first.member]).toBe(
       first.disk.register.estate.out[second.member],
     );
-    lose(cluster, [second]);
+    destroyMachines(cluster, [second]);
     expect(forceForget(first, [second])).toEqual([done]);
     expect(first.disk.register.estate.outbox).toHaveLength(0);
     const back = first.disk.register.estate.holdings.find(({ prefix }) => prefix === given);
     expect(back?.use ?? 'in a larger piece').not.toBe('reserve');
-    expect(problemsOf(cluster, [first])).toEqual([]);
+    expect(ownershipProblems(cluster, [first])).toEqual([]);
   });
 
   test('waits until all views agree, so that a member keeps the space that it accepted from a lost one', () => {
-    const cluster = grown(4);
+    const cluster = settledCluster(4);
     const [first, second, third, fourth] = cluster.nodes as [SimNode, SimNode, SimNode, SimNode];
     for (const other of [third, fourth]) {
       cluster.links.cut(first, other);
@@ -148,11 +153,11 @@ describe('a census', () => {
     const owned = (node: SimNode): number =>
       [...(node.replica?.view.ownedBy(fourth.member) ?? [])].length;
     expect([ownerOf(third), owned(first)]).not.toEqual([ownerOf(first), owned(third)]);
-    lose(cluster, [second, fourth]);
+    destroyMachines(cluster, [second, fourth]);
     cluster.links.mendAll();
     cluster.runUntil(cluster.nowMs + 1_000);
     expect(forceForget(first, [second, fourth])).toEqual([done, done]);
-    expect(problemsOf(cluster, [first, third])).toEqual([]);
+    expect(ownershipProblems(cluster, [first, third])).toEqual([]);
   });
 
   test.each([
@@ -160,7 +165,7 @@ describe('a census', () => {
     ['this host itself', 'node-0', /cannot forget itself/],
     ['an unknown member', 'node-99', /no host node-99 is known/],
   ])('is refused for %s', (_name, member, expected) => {
-    const [node] = grown(3).nodes as [SimNode];
+    const [node] = settledCluster(3).nodes as [SimNode];
     tellGiveUp(node, [member]);
     expect(node.forgotten).toMatchObject([{ outcome: 'refused' }]);
     expect(node.forgotten[0]?.message).toMatch(expected);
@@ -168,13 +173,13 @@ describe('a census', () => {
   });
 
   test('is refused if an ordinary forget would work, or if a remaining member is unreachable', () => {
-    const cluster = grown(4);
+    const cluster = settledCluster(4);
     const [first, second, third] = cluster.nodes as [SimNode, SimNode, SimNode];
-    lose(cluster, [third]);
+    destroyMachines(cluster, [third]);
     expect(forceForget(first, [third])[0]).toContain(
       forgetRefusalText('quorum-reachable', { member: third.member }),
     );
-    lose(cluster, [second]);
+    destroyMachines(cluster, [second]);
     expect(forceForget(first, [third])[0]).toContain(
       forgetRefusalText('census-incomplete', { members: [second.member] }),
     );
@@ -182,16 +187,16 @@ describe('a census', () => {
   });
 
   test('fails with the name of a member that does not reply, and can be repeated', () => {
-    const cluster = grown(4);
+    const cluster = settledCluster(4);
     const [first, second, third, fourth] = cluster.nodes as [SimNode, SimNode, SimNode, SimNode];
-    lose(cluster, [third, fourth]);
+    destroyMachines(cluster, [third, fourth]);
     second.pausedUntilMs = cluster.nowMs + 10 * minute;
     expect(forceForget(first, [third, fourth])[0]).toMatch(
       /^refused: no complete answer from node-1; its addresses have not been reclaimed/,
     );
     second.pausedUntilMs = cluster.nowMs;
     expect(forceForget(first, [third, fourth])).toEqual([done, done]);
-    expect(problemsOf(cluster, [first, second])).toEqual([]);
+    expect(ownershipProblems(cluster, [first, second])).toEqual([]);
   });
 });
 
@@ -199,11 +204,11 @@ describe('a force-forgotten member', () => {
   test.each([2, 5])(
     'that returns to a cluster of %i enters quarantine and changes nothing',
     (size) => {
-      const cluster = grown(size);
+      const cluster = settledCluster(size);
       const [first, ...others] = cluster.nodes as [SimNode, ...SimNode[]];
       const lost = size === 2 ? others : others.slice(1);
       const living = cluster.nodes.filter((node) => !lost.includes(node));
-      lose(cluster, lost);
+      destroyMachines(cluster, lost);
       expect(forceForget(first, lost)).toEqual(lost.map(() => done));
       const before = lost.map(({ disk }) => disk.register.estate.holdings);
       for (const node of lost) {
@@ -219,7 +224,7 @@ describe('a force-forgotten member', () => {
       cluster.runUntil(cluster.nowMs + minute);
       expect(lost.flatMap(({ containers }) => containers.running)).toEqual([]);
       expect(lost.map(({ disk }) => disk.register.estate.holdings)).toEqual(before);
-      expect(problemsOf(cluster, living)).toEqual([]);
+      expect(ownershipProblems(cluster, living)).toEqual([]);
       // Its containers may still run while it is reachable, so its blocks stay in hold-down.
       cluster.runUntil(cluster.nowMs + 30 * minute);
       expect(usesOf(first)).toContain('resting');
@@ -228,7 +233,7 @@ describe('a force-forgotten member', () => {
   );
 
   test('leaves no grant stuck in the outbox of a donor that was forgotten earlier', () => {
-    const cluster = grown(6, 3);
+    const cluster = settledCluster(6, 3);
     const [first] = cluster.nodes as [SimNode];
     const [donor, recipient] = cluster.nodes.slice(4) as [SimNode, SimNode];
     cluster.links.cut(donor, recipient);
@@ -237,7 +242,7 @@ describe('a force-forgotten member', () => {
     donor.take({ type: 'message', from: recipient.member, message: { ...message, inCounter } });
     cluster.runUntil(cluster.nowMs + 1_000);
     expect(donor.disk.register.estate.outbox).toHaveLength(1);
-    lose(cluster, [donor]);
+    destroyMachines(cluster, [donor]);
     first.take({ type: 'forget', member: donor.member, now: true });
     cluster.runUntil(cluster.nowMs + 30_000);
     expect(first.replica?.registers.isGone(donor.member)).toBe(true);
@@ -246,10 +251,10 @@ describe('a force-forgotten member', () => {
       return member !== first.member && kept.some((each) => each.member === member);
     });
     const lost = [recipient, ...guardians.slice(0, 2)];
-    lose(cluster, lost);
+    destroyMachines(cluster, lost);
     expect(forceForget(first, lost)).toEqual(lost.map(() => done));
     cluster.runUntil(cluster.nowMs + 5 * minute);
     const living = cluster.nodes.filter((node) => node !== donor && !lost.includes(node));
-    expect(problemsOf(cluster, living)).toEqual([]);
+    expect(ownershipProblems(cluster, living)).toEqual([]);
   });
 });

@@ -3,7 +3,7 @@ import { Random } from '../../testing/chance/random.ts';
 import { liveOnce } from '../../testing/checkers/liveOnce.ts';
 import { tellGiveUp } from '../../testing/events/index.ts';
 import type { SimNode } from '../../testing/machine/node.ts';
-import { lose, nodesOf, problemsOf } from '../../testing/run/lossFixtures.ts';
+import { destroyMachines, nodesOf, ownershipProblems } from '../../testing/run/lossFixtures.ts';
 import { Cluster } from '../../testing/world/cluster.ts';
 
 const minute = 60_000;
@@ -44,7 +44,7 @@ describe('after a census under random faults', () => {
       node.isGone = true;
       busyFor(random.below(random.chance(0.5) ? 50 : 4_000));
     }
-    lose(cluster, lost);
+    destroyMachines(cluster, lost);
     const [first] = cluster.nodes as [SimNode];
     for (let round = 0; round < 5; round += 1) {
       for (const node of living) node.start();
@@ -73,7 +73,7 @@ describe('after a census under random faults', () => {
     cluster.runUntil(cluster.nowMs + 3 * minute);
     const { violation } = cluster;
     const broken = violation === undefined ? [] : [`${violation.invariant}: ${violation.message}`];
-    return [...broken, ...problemsOf(cluster, living)];
+    return [...broken, ...ownershipProblems(cluster, living)];
   }
 
   test.each(Array.from({ length: 12 }, (_, seed) => seed + 1))(

@@ -1,9 +1,14 @@
 import { assert, expect, test } from 'vitest';
-import { forceForget, grown, lose, problemsOf } from '../../testing/run/lossFixtures.ts';
+import {
+  destroyMachines,
+  forceForget,
+  ownershipProblems,
+  settledCluster,
+} from '../../testing/run/lossFixtures.ts';
 import { guardiansOf } from '../register/index.ts';
 
 test('a recipient gets a lost record from the guardians of its force-forgotten donor', () => {
-  const cluster = grown(6);
+  const cluster = settledCluster(6);
   const [donor, ...others] = cluster.nodes;
   assert(donor?.state);
   const { members } = guardiansOf(donor.state);
@@ -20,14 +25,14 @@ test('a recipient gets a lost record from the guardians of its force-forgotten d
   cluster.runUntil(cluster.nowMs + 500);
   recipient.crash('crash', false);
   recipient.take = take;
-  lose(cluster, [donor]);
+  destroyMachines(cluster, [donor]);
   recipient.start();
   cluster.runUntil(cluster.nowMs + 1_000);
   expect(recipient.disk.register.estate.in[donor.member]).toBe(inCounter + 1);
 
   const lost = others.filter(({ member }) => members.includes(member)).slice(0, 2);
-  lose(cluster, lost);
+  destroyMachines(cluster, lost);
   forceForget(recipient, [donor, ...lost]);
   const living = others.filter((node) => !lost.includes(node));
-  expect(problemsOf(cluster, living)).toEqual([]);
+  expect(ownershipProblems(cluster, living)).toEqual([]);
 });

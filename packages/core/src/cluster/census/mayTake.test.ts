@@ -3,7 +3,12 @@ import { describe, expect, it } from 'vitest';
 import { fakeSigner } from '../../crypto/index.ts';
 import { type GiveUpOrder, signGiveUp } from '../../entries/index.ts';
 import type { SimNode } from '../../testing/machine/node.ts';
-import { forceForget, grown, lose, problemsOf } from '../../testing/run/lossFixtures.ts';
+import {
+  destroyMachines,
+  forceForget,
+  ownershipProblems,
+  settledCluster,
+} from '../../testing/run/lossFixtures.ts';
 import type { Message } from '../contract/index.ts';
 import { network } from '../reducer/testEntries.ts';
 import { bootedNode, type TestNode } from '../reducer/testNode.ts';
@@ -20,14 +25,14 @@ function asked(node: TestNode, from: string, ...orders: readonly GiveUpOrder[]):
 
 describe('a census', () => {
   it("can be run by any member with an authority's order, even if the founder is lost", () => {
-    const cluster = grown(5);
+    const cluster = settledCluster(5);
     const [first, second, third, ...others] = cluster.nodes as [SimNode, SimNode, SimNode];
     const lost = [first, ...others] as readonly SimNode[];
-    lose(cluster, lost);
+    destroyMachines(cluster, lost);
     expect(forceForget(third, lost)).toEqual(
       lost.map(() => 'done: this host now owns its addresses'),
     );
-    expect(problemsOf(cluster, [second, third])).toEqual([]);
+    expect(ownershipProblems(cluster, [second, third])).toEqual([]);
     expect(cluster.violation).toBeUndefined();
   });
 

@@ -2,10 +2,10 @@ import { expect, test } from 'vitest';
 import { fakeSigner } from '../../crypto/index.ts';
 import { signAdmission } from '../../entries/index.ts';
 import type { SimNode } from '../../testing/machine/node.ts';
-import { forceForget, grown, problemsOf } from '../../testing/run/lossFixtures.ts';
+import { forceForget, ownershipProblems, settledCluster } from '../../testing/run/lossFixtures.ts';
 
 test('a force-forget recovers space that was granted to a member that never announced itself', () => {
-  const cluster = grown(2);
+  const cluster = settledCluster(2);
   const [first, second] = cluster.nodes as [SimNode, SimNode];
   const silent = cluster.addNode(first);
   const { member } = silent;
@@ -21,5 +21,5 @@ test('a force-forget recovers space that was granted to a member that never anno
   expect(forceForget(first, [silent])).toEqual(['done: this host now owns its addresses']);
   cluster.runUntil(cluster.nowMs + 60_000);
   expect(first.disk.register.estate.outbox).toEqual([]);
-  expect(problemsOf(cluster, [first, second])).toEqual([]);
+  expect(ownershipProblems(cluster, [first, second])).toEqual([]);
 });

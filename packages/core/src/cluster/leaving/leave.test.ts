@@ -11,7 +11,7 @@ import type { Prefix } from '../../address/types.ts';
 import { firstEstate } from '../../estate/index.ts';
 import { bornRecord } from '../../register/index.ts';
 import type { SimNode } from '../../testing/machine/node.ts';
-import { grown } from '../../testing/run/lossFixtures.ts';
+import { settledCluster } from '../../testing/run/lossFixtures.ts';
 import { registerRules } from '../guarding/index.ts';
 import { TestCluster } from '../reducer/testCluster.ts';
 import { announcements, founder, grantRecord, pool, sealProof } from '../reducer/testEntries.ts';
@@ -19,7 +19,7 @@ import { bootedNode, TestNode } from '../reducer/testNode.ts';
 
 /** Starts a leave, kills the agent as soon as the condition holds, and restarts it. */
 function interrupted(seed: number, isSo: (leaver: SimNode) => boolean): SimNode {
-  const cluster = grown(5, seed);
+  const cluster = settledCluster(5, seed);
   const leaver = cluster.nodes[2] as SimNode;
   leaver.take({ type: 'leave' });
   const untilMs = cluster.nowMs + 600_000;
@@ -54,7 +54,7 @@ it.each([1, 2, 3])('a leave completes after a crash that follows the seal, seed 
 });
 
 it('the only two members, leaving at once, do not grant the same space back and forth forever', () => {
-  const cluster = grown(2, 7);
+  const cluster = settledCluster(2, 7);
   for (const node of cluster.nodes) {
     // Neither can seal its register while its container runs.
     node.containers.add();

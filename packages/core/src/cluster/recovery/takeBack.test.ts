@@ -2,12 +2,12 @@ import { assert, expect, it } from 'vitest';
 import { outOfService } from '../../testing/checkers/index.ts';
 import { tellGiveUp } from '../../testing/events/index.ts';
 import type { SimNode } from '../../testing/machine/node.ts';
-import { grown, lose } from '../../testing/run/lossFixtures.ts';
+import { destroyMachines, settledCluster } from '../../testing/run/lossFixtures.ts';
 import { latestAcceptor } from '../guarding/index.ts';
 
 /** A guardian reclaimed the reserve of a stopped owner, and died before it accepted the space. The owner runs again. */
 function withUnacceptedReclaim() {
-  const cluster = grown(5);
+  const cluster = settledCluster(5);
   const [owner, ...others] = cluster.nodes as [SimNode, ...SimNode[]];
   const reclaimAt = ({ state }: SimNode) =>
     state && latestAcceptor(state, owner.member)?.record.accepted?.cell.value.outbox[0];
@@ -18,7 +18,7 @@ function withUnacceptedReclaim() {
   const heir = others.find(({ member }) =>
     others.some((each) => reclaimAt(each)?.to === member),
   ) as SimNode;
-  lose(cluster, [heir]);
+  destroyMachines(cluster, [heir]);
   owner.start();
   cluster.runUntil(cluster.nowMs + 60_000);
   expect(owner.disk.register.estate.outbox[0]?.record.body.kind).toBe('reclaim');
@@ -38,7 +38,7 @@ it.each([1, 3, 4])(
   (count) => {
     const { cluster, owner, heir, others } = withUnacceptedReclaim();
     const alsoLost = others.filter((each) => each !== heir).slice(0, count - 1);
-    lose(cluster, alsoLost);
+    destroyMachines(cluster, alsoLost);
     cluster.runUntil(cluster.nowMs + 60_000);
     const named = [heir, ...alsoLost].map(({ member }) => member);
     // A census for a member that still has its quorum starts only after a plain `forget` has failed.

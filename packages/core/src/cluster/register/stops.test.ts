@@ -1,12 +1,12 @@
 import { expect, it } from 'vitest';
 import type { SimNode } from '../../testing/machine/node.ts';
 import { bury } from '../../testing/machine/response.ts';
-import { grown } from '../../testing/run/lossFixtures.ts';
+import { settledCluster } from '../../testing/run/lossFixtures.ts';
 import { sliceOf } from '../state/index.ts';
 
 /** A joining node that moves its register from its own store straight to four guardians, and those guardians. */
 function handedOver(seed: number): { readonly owner: SimNode; readonly guardians: SimNode[] } {
-  const cluster = grown(6, seed);
+  const cluster = settledCluster(6, seed);
   const owner = cluster.addNode();
   owner.start();
   // Delays the move, which would otherwise pick the node itself and its first two peers.

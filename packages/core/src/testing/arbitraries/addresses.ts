@@ -24,12 +24,12 @@ export interface PoolOptions {
   readonly blocks?: number;
 }
 
-const everywhere: readonly Cidr[] = ['0.0.0.0/0', '::/0'];
+const wholeAddressSpace: readonly Cidr[] = ['0.0.0.0/0', '::/0'];
 /** The private ranges from which pools are drawn. */
-const privateUse: readonly Cidr[] = ['10.0.0.0/8', '192.168.0.0/16', 'fd00::/8'];
+const privateRanges: readonly Cidr[] = ['10.0.0.0/8', '192.168.0.0/16', 'fd00::/8'];
 
 /** An address of either family. */
-export function address({ within = everywhere }: PrefixOptions = {}): fc.Arbitrary<Address> {
+export function address({ within = wholeAddressSpace }: PrefixOptions = {}): fc.Arbitrary<Address> {
   return fc.constantFrom(...within.map(prefixOf)).chain(addressIn);
 }
 
@@ -40,27 +40,29 @@ function addressIn(prefix: Prefix): fc.Arbitrary<Address> {
 }
 
 /** A canonical prefix of either family, of any length that fits. */
-export function prefix({ within = everywhere }: PrefixOptions = {}): fc.Arbitrary<Prefix> {
-  return fc.constantFrom(...within.map(prefixOf)).chain((around) => {
-    const length = fc.integer({ min: around.length, max: bitsOf(around.family) });
-    return fc.tuple(addressIn(around), length).map(([inside, to]) => enclosingPrefix(inside, to));
+export function prefix({ within = wholeAddressSpace }: PrefixOptions = {}): fc.Arbitrary<Prefix> {
+  return fc.constantFrom(...within.map(prefixOf)).chain((outerPrefix) => {
+    const length = fc.integer({ min: outerPrefix.length, max: bitsOf(outerPrefix.family) });
+    return fc
+      .tuple(addressIn(outerPrefix), length)
+      .map(([innerAddress, prefixLength]) => enclosingPrefix(innerAddress, prefixLength));
   });
 }
 
 /** A pool that `checkPools` accepts, in addresses for private use. */
 export function pool({ blocks = 64 }: PoolOptions = {}): fc.Arbitrary<Pool> {
-  const spare = Math.floor(Math.log2(blocks));
+  const maxPoolBits = Math.floor(Math.log2(blocks));
   const shape = fc.record({
-    inside: address({ within: privateUse }),
+    inside: address({ within: privateRanges }),
     name: fc.stringMatching(/^[a-z][a-z0-9]{0,7}$/),
     blockBits: fc.nat(8),
-    poolBits: fc.nat(spare),
+    poolBits: fc.nat(maxPoolBits),
     subnet: fc.constantFrom('pool' as const, 'block' as const),
   });
   return shape.map(({ inside, name, blockBits, poolBits, subnet }) => {
     const blockLength = bitsOf(inside.family) - blockBits;
-    const whole = formatPrefix(enclosingPrefix(inside, blockLength - poolBits));
-    return { name, prefix: whole, blockLength, subnet };
+    const poolPrefix = formatPrefix(enclosingPrefix(inside, blockLength - poolBits));
+    return { name, prefix: poolPrefix, blockLength, subnet };
   });
 }
 

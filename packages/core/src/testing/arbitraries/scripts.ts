@@ -35,21 +35,21 @@ export interface ScriptOptions extends ActionOptions {
 }
 
 const tenMinutes = 600_000;
-const ordinary = allFaultEvents.filter(({ name }) => !isSpecial(name));
+const ordinaryEvents = allFaultEvents.filter(({ name }) => !isSpecial(name));
 
 /** Draws one scheduled event, with arguments that fast-check can shrink. */
 export function action(options: ActionOptions = {}): fc.Arbitrary<Action> {
-  const { lastsMs = tenMinutes, faultEvents = ordinary } = options;
-  const each = faultEvents.map((event) =>
+  const { lastsMs = tenMinutes, faultEvents = ordinaryEvents } = options;
+  const arbitraries = faultEvents.map((event) =>
     fc.record(
-      { atMs: fc.nat(lastsMs), name: fc.constant(event.name), args: argsOf(event) },
+      { atMs: fc.nat(lastsMs), name: fc.constant(event.name), args: argsArbitrary(event) },
       { noNullPrototype: true },
     ),
   );
-  return fc.oneof({ withCrossShrink: true }, ...each);
+  return fc.oneof({ withCrossShrink: true }, ...arbitraries);
 }
 
-function argsOf({ args, draw }: FaultEvent): fc.Arbitrary<readonly number[]> {
+function argsArbitrary({ args, draw }: FaultEvent): fc.Arbitrary<readonly number[]> {
   if (args === undefined) return fc.nat().map((seed) => draw(new Random(seed)));
   return fc.tuple(...args.map(({ least, most }) => fc.integer({ min: least, max: most })));
 }
@@ -97,14 +97,14 @@ function withSmallCount({ args = [], ...event }: FaultEvent): FaultEvent {
 
 const kinds: readonly NetFaultKind[] = ['lose', 'duplicate', 'reorder', 'delay', 'staleReplay'];
 /** Generated network faults affect only the first messages between two nodes, up to this number. */
-const earlyMessages = 60;
+const maxFaultyMessageIndex = 60;
 
 function netFault(nodes: number): fc.Arbitrary<NetFault> {
   return fc.record(
     {
       from: fc.nat(nodes - 1),
       to: fc.nat(nodes - 1),
-      n: fc.nat(earlyMessages),
+      n: fc.nat(maxFaultyMessageIndex),
       kind: fc.constantFrom(...kinds),
       byMs: fc.nat(60_000),
     },

@@ -24,18 +24,18 @@ const maxDelayMs: Readonly<Record<NetFaultKind, number>> = {
 
 /** Draws message faults at random, at the given rates. */
 export function randomFates(seed: number, faults: Faults): Fates {
-  const bounds: number[] = [];
+  const cumulativeRates: number[] = [];
   let sum = 0;
   for (const kind of kinds) {
     sum += (faults[kind] ?? 0) * 0x1_0000_0000;
-    bounds.push(sum);
+    cumulativeRates.push(sum);
   }
   if (sum === 0) return { of: () => undefined };
   return {
     of(from, to, n) {
       const draw = mixed(seed, from, to, n);
       if (draw >= sum) return undefined;
-      const kind = kinds[bounds.findIndex((bound) => draw < bound)] as NetFaultKind;
+      const kind = kinds[cumulativeRates.findIndex((bound) => draw < bound)] as NetFaultKind;
       const size = mixed(seed + 1, from, to, n) / 0x1_0000_0000;
       return { from, to, n, kind, byMs: Math.ceil(maxDelayMs[kind] ** size) };
     },

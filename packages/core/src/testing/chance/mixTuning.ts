@@ -4,19 +4,19 @@ import type { Pool } from '../../pool/types.ts';
 import type { ClusterOptions } from '../contract/index.ts';
 import { Random } from './random.ts';
 
-const sizes = [17, 18, 20, 20, 21, 22, 24] as const;
+const prefixLengths = [17, 18, 20, 20, 21, 22, 24] as const;
 
 /** Draws a cluster's pools, number of founders and tuning from a seed. */
 export function mixTuning(seed: number): Pick<ClusterOptions, 'pools' | 'founders' | 'tuning'> {
   const random = new Random(seed, 3);
-  const length = sizes[random.below(sizes.length)] as number;
+  const length = prefixLengths[random.below(prefixLengths.length)] as number;
   const pools: Pool[] = [
     { name: 'default', prefix: `10.32.0.0/${length}`, blockLength: 26, subnet: 'pool' },
   ];
   if (random.chance(0.5)) {
     pools.push({ name: 'six', prefix: `fd00::/${96 + length}`, blockLength: 122, subnet: 'pool' });
   }
-  return { pools, founders: random.chance(0.8) ? 1 : 2, tuning: pacing(random) };
+  return { pools, founders: random.chance(0.8) ? 1 : 2, tuning: randomTuning(random) };
 }
 
 /** Timers short enough that dead members are detected within a run. */
@@ -28,7 +28,7 @@ function quickRecovery(random: Random): Partial<Tuning> {
   };
 }
 
-function pacing(random: Random): Partial<Tuning> {
+function randomTuning(random: Random): Partial<Tuning> {
   return {
     withdrawAfterMs: random.scaled(5_000, 600_000),
     syncMs: random.scaled(5_000, 60_000),

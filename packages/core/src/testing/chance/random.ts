@@ -31,14 +31,14 @@ export class Random implements Chance {
   }
 
   bits(): number {
-    const result = Math.imul(rotated(Math.imul(this.b, 5), 7), 9);
+    const result = Math.imul(rotateLeft(Math.imul(this.b, 5), 7), 9);
     const shifted = this.b << 9;
     this.c ^= this.a;
     this.d ^= this.b;
     this.b ^= this.c;
     this.a ^= this.d;
     this.c ^= shifted;
-    this.d = rotated(this.d, 11);
+    this.d = rotateLeft(this.d, 11);
     return result >>> 0;
   }
 
@@ -63,6 +63,6 @@ export class Random implements Chance {
   }
 }
 
-function rotated(value: number, by: number): number {
+function rotateLeft(value: number, by: number): number {
   return (value << by) | (value >>> (32 - by));
 }

@@ -13,33 +13,33 @@ const maxPeriodsToLearn = 20;
  * was quarantined as a clone or after a rollback. From then on the plugin must allocate nothing there, even while the
  * agent is down, until a later start is trusted again.
  */
-export function afterTheEnd(): Checker {
-  const ended = new Map<Machine, string>();
-  const inReachSince = new Map<Machine, number>();
+export function stopsAfterRemoval(): Checker {
+  const stopReasons = new Map<Machine, string>();
+  const informedPeerSinceMs = new Map<Machine, number>();
 
   return {
     invariant: 'S1',
     says: 'who can know that others have its addresses gives out none',
     claimed(node, address) {
-      const why = ended.get(node);
-      if (why === undefined) return undefined;
-      return `${node.name} allocates ${node.cluster.space.textOf(address)} although ${why}`;
+      const reason = stopReasons.get(node);
+      if (reason === undefined) return undefined;
+      return `${node.name} allocates ${node.cluster.space.textOf(address)} although ${reason}`;
     },
     stepped(node) {
       const { state, cluster } = node;
       if (state === undefined) return undefined;
-      const why = reasonOf(node, state);
-      if (why !== undefined) ended.set(node, why);
-      else if (!state.quarantined) ended.delete(node);
-      if (why !== undefined || !isInReach(node)) {
-        inReachSince.delete(node);
+      const reason = reasonToStop(node, state);
+      if (reason !== undefined) stopReasons.set(node, reason);
+      else if (!state.quarantined) stopReasons.delete(node);
+      if (reason !== undefined || !hasInformedPeer(node)) {
+        informedPeerSinceMs.delete(node);
         return undefined;
       }
-      const sinceMs = inReachSince.get(node) ?? cluster.nowMs;
-      inReachSince.set(node, sinceMs);
+      const sinceMs = informedPeerSinceMs.get(node) ?? cluster.nowMs;
+      informedPeerSinceMs.set(node, sinceMs);
       const { syncMs, heartbeatMs } = state.tuning;
       if (cluster.nowMs - sinceMs > maxPeriodsToLearn * (syncMs + heartbeatMs)) {
-        ended.set(node, 'members that know of its removal have long been reachable');
+        stopReasons.set(node, 'members that know of its removal have long been reachable');
       }
       return undefined;
     },
@@ -47,19 +47,19 @@ export function afterTheEnd(): Checker {
 }
 
 /** The evidence from which this agent knows that it must stop allocating, if it has any. */
-function reasonOf({ member, replica }: Machine, state: NodeState): string | undefined {
+function reasonToStop({ member, replica }: Machine, state: NodeState): string | undefined {
   if (replica?.registers.isGone(member)) return 'its replicated set records its removal';
   if (estateOf(state).sealed) return 'its register is sealed';
   if (!state.quarantined) return undefined;
   // Ignore the alarm `strays`, because a node whose run directory was wiped keeps allocating from its remaining blocks.
-  const stopped = [...state.alarms.values()].find(({ countsLive, code }) => {
+  const stoppingAlarm = [...state.alarms.values()].find(({ countsLive, code }) => {
     return countsLive && code !== 'strays';
   });
-  return stopped === undefined ? undefined : `it raised ${stopped.code}`;
+  return stoppingAlarm === undefined ? undefined : `it raised ${stoppingAlarm.code}`;
 }
 
 /** True while a connected, working agent knows that this node's member has departed. */
-function isInReach({ cluster, member, state }: Machine): boolean {
+function hasInformedPeer({ cluster, member, state }: Machine): boolean {
   if (!cluster.wronglyForgotten.has(member) && !cluster.returned.has(member)) return false;
   return cluster.nodes.some(
     ({ replica, pausedUntilMs, member: other }) =>

@@ -1,36 +1,41 @@
 /** All checkers, fresh for one run. */
 
 import type { Checker } from '../contract/index.ts';
-import { afterTheEnd } from './afterTheEnd.ts';
-import { servedBesidePeers } from './besidePeers.ts';
-import { bounded } from './bounded.ts';
-import { checkpointKeeps, endedStayEnded, notDeceived, oneCheckpoint } from './checkpointsSafe.ts';
-import { coalesced } from './coalesced.ts';
+import { stopsAfterRemoval } from './afterTheEnd.ts';
+import { offlineServedWithPeers } from './besidePeers.ts';
+import { boundedStorage } from './bounded.ts';
+import {
+  checkpointPreservesState,
+  noCheckpointFork,
+  noForgedCheckpoint,
+  removalsArePermanent,
+} from './checkpointsSafe.ts';
+import { spaceCoalesced } from './coalesced.ts';
 import { convergence, sameViews } from './convergence.ts';
 import { durableKept } from './durableKept.ts';
 import { grantedByOwner } from './givenByOwner.ts';
 import { grownSafely } from './grownSafely.ts';
-import { guarded } from './guarded.ts';
-import { guestAddress } from './guestAddress.ts';
-import { handedOver } from './handedOver.ts';
+import { deadGuardiansReplaced } from './guarded.ts';
+import { vmKeepsAddress } from './guestAddress.ts';
+import { safeHandover } from './handedOver.ts';
 import { allocationsSurvive } from './keptAnswers.ts';
-import { liveCommitted } from './liveCommitted.ts';
+import { liveInOpenBlocks } from './liveCommitted.ts';
 import { liveOnce } from './liveOnce.ts';
 import { namesKnown } from './namesKnown.ts';
 import { noFalseAlarm } from './noFalseAlarm.ts';
 import { notCirculating } from './notCirculating.ts';
-import { notDrained } from './notDrained.ts';
-import { notFenced } from './notFenced.ts';
+import { donorNotDrained } from './notDrained.ts';
+import { noFencedAllocation } from './notFenced.ts';
 import { notStarved } from './notStarved.ts';
-import { offlineBlocksRetained, offlineBounded, offlineServed } from './offline.ts';
+import { offlineBlocksExpire, offlineBlocksRetained, offlineBlocksServed } from './offline.ts';
 import { ownedOnce } from './ownerCounts.ts';
 import { onlyPinsOpened, pinsRespected } from './pins.ts';
-import { notExcluded, withinRanges } from './poolRules.ts';
-import { noStorm, quiet } from './quiet.ts';
-import { reclaimed } from './reclaimed.ts';
+import { noExcludedAllocation, withinRanges } from './poolRules.ts';
+import { idleTrafficBounded, noWriteStorm } from './quiet.ts';
+import { deadSpaceReclaimed } from './reclaimed.ts';
 import { requestServed } from './requestServed.ts';
 import { risingVersions } from './risingVersions.ts';
-import { served } from './served.ts';
+import { spaceRequestsServed } from './served.ts';
 import { unconfirmedDisk } from './unconfirmedDisk.ts';
 import { unionLaws } from './unionLaws.ts';
 import { movedToZone, withinZone } from './zones.ts';
@@ -39,47 +44,47 @@ import { movedToZone, withinZone } from './zones.ts';
 export function allCheckers(): readonly Checker[] {
   return [
     liveOnce(),
-    afterTheEnd(),
+    stopsAfterRemoval(),
     unconfirmedDisk(),
     risingVersions(),
     ownedOnce(),
     grantedByOwner(),
-    liveCommitted(),
-    handedOver(),
-    guestAddress(),
+    liveInOpenBlocks(),
+    safeHandover(),
+    vmKeepsAddress(),
     offlineBlocksRetained(),
-    offlineBounded(),
+    offlineBlocksExpire(),
     pinsRespected(),
     onlyPinsOpened(),
     allocationsSurvive(),
     unionLaws(),
     sameViews(),
-    checkpointKeeps(),
-    endedStayEnded(),
-    oneCheckpoint(),
-    notDeceived(),
-    notExcluded(),
+    checkpointPreservesState(),
+    removalsArePermanent(),
+    noCheckpointFork(),
+    noForgedCheckpoint(),
+    noExcludedAllocation(),
     withinRanges(),
     withinZone(),
-    notFenced(),
+    noFencedAllocation(),
     grownSafely(),
     durableKept(),
     noFalseAlarm(),
     convergence(),
-    served(),
+    spaceRequestsServed(),
     notStarved(),
-    notDrained(),
+    donorNotDrained(),
     notCirculating(),
     requestServed(),
-    offlineServed(),
-    servedBesidePeers(),
+    offlineBlocksServed(),
+    offlineServedWithPeers(),
     namesKnown(),
-    reclaimed(),
+    deadSpaceReclaimed(),
     movedToZone(),
-    coalesced(),
-    bounded(),
-    quiet(),
-    noStorm(),
-    guarded(),
+    spaceCoalesced(),
+    boundedStorage(),
+    idleTrafficBounded(),
+    noWriteStorm(),
+    deadGuardiansReplaced(),
   ];
 }

@@ -4,12 +4,12 @@ import { awaitsConfirmation } from '../../cluster/register/index.ts';
 import { internalState, isSetOutdated } from '../../cluster/state/index.ts';
 import { isServingOffline } from '../../cluster/supply/index.ts';
 import type { Checker, Machine } from '../contract/index.ts';
-import { isEntitled } from './offline.ts';
+import { mayOpenOfflineBlocks } from './offline.ts';
 
 /** A start must boot or open its offline blocks within this many ticks, or this many milliseconds if that is longer. */
 const [maxTicks, maxWaitMs] = [30, 60_000];
 
-function reportsRival(input: Input): boolean {
+function reportsOtherStart(input: Input): boolean {
   if (input.type !== 'message') return false;
   const { message } = input;
   if (message.type !== 'registerAnswer') return message.type === 'heartbeatReply';
@@ -17,38 +17,39 @@ function reportsRival(input: Input): boolean {
 }
 
 /** True for a `hello` that the node accepts as a member's. */
-function isGreeting({ state }: Machine, input: Input): boolean {
+function isAcceptedHello({ state }: Machine, input: Input): boolean {
   if (input.type !== 'message' || input.message.type !== 'hello') return false;
   return state?.peers.get(input.from)?.connected === true;
 }
 
 /** True if the node would allocate from its offline blocks if all its peers were off, but does not. */
-function isHindered(node: Machine): boolean {
+function isBlockedByPeers(node: Machine): boolean {
   const { state, disk } = node;
   if (state === undefined || disk.isFull || isServingOffline(state)) return false;
   const isBehind =
     state.register.doubtedBy.size > 0 ||
     awaitsConfirmation(state) ||
     isSetOutdated(internalState(state));
-  return !isBehind && isEntitled(node, state);
+  return !isBehind && mayOpenOfflineBlocks(node, state);
 }
 
 /** Checks each start on an empty run directory, from the first `hello` that it receives. */
-export function servedBesidePeers(): Checker {
-  const starts = new Map<Machine, { isGreeted: boolean; ticks: number; sinceMs: number }>();
+export function offlineServedWithPeers(): Checker {
+  const starts = new Map<Machine, { hasReceivedHello: boolean; ticks: number; sinceMs: number }>();
   return {
     invariant: 'L7',
     says: 'a peer that runs never makes a node less able to start containers than one that is off',
     stepped(node, input) {
       const { nowMs } = node.cluster;
       if (input.type === 'start' && input.found?.length === 0)
-        starts.set(node, { isGreeted: false, ticks: 0, sinceMs: nowMs });
-      else if (input.type === 'start' || node.state?.booted || reportsRival(input))
+        starts.set(node, { hasReceivedHello: false, ticks: 0, sinceMs: nowMs });
+      else if (input.type === 'start' || node.state?.booted || reportsOtherStart(input))
         starts.delete(node);
       const start = starts.get(node);
       if (start === undefined) return undefined;
-      if (!start.isGreeted || !isHindered(node)) Object.assign(start, { ticks: 0, sinceMs: nowMs });
-      start.isGreeted ||= isGreeting(node, input);
+      if (!start.hasReceivedHello || !isBlockedByPeers(node))
+        Object.assign(start, { ticks: 0, sinceMs: nowMs });
+      start.hasReceivedHello ||= isAcceptedHello(node, input);
       if (input.type === 'tick') start.ticks += 1;
       if (start.ticks < maxTicks || nowMs - start.sinceMs < maxWaitMs) return undefined;
       return `${node.name} gets no confirmation from its peers, and does not open its offline blocks`;

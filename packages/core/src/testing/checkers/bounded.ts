@@ -11,7 +11,7 @@ import type { Replica } from '../../replica/types.ts';
 import type { Checker, Machine, World } from '../contract/index.ts';
 
 /** The number of checkpoints that still list a member after it has left or was forgotten. */
-const listedGenerations = 4;
+const maxListedGenerations = 4;
 
 /** The most entries per member in a checkpoint: admissions, an announcement, a feature level and register proofs. */
 const entriesPerMember = 12;
@@ -22,25 +22,26 @@ const [entryBytes, pieceBytes, memberBytes, tombstoneBytes] = [2_048, 256, 512, 
 /**
  * Checks the size of each new checkpoint and, at the end of the run, how many entries nodes store after the last one.
  */
-export function bounded(): Checker {
-  const endedIn = new Map<string, number>();
-  let latest = 0;
+export function boundedStorage(): Checker {
+  const departureGenerations = new Map<string, number>();
+  let latestGeneration = 0;
   return {
     invariant: 'L11',
     says: 'entries, listed members and stored bytes do not grow with the age of a cluster',
     checkpoint({ replica, cluster }, { generation }) {
-      if (generation <= latest || replica?.checkpoint === undefined) return undefined;
-      latest = generation;
+      if (generation <= latestGeneration || replica?.checkpoint === undefined) return undefined;
+      latestGeneration = generation;
       const { base, bytes } = replica.checkpoint;
       for (const member of base.ended.keys())
-        endedIn.set(member, endedIn.get(member) ?? generation);
+        departureGenerations.set(member, departureGenerations.get(member) ?? generation);
       const problem =
-        checkDepartedMembers(cluster, base, endedIn) ?? tooLarge(replica, base, bytes.length);
+        checkDepartedMembers(cluster, base, departureGenerations) ??
+        checkCheckpointSize(replica, base, bytes.length);
       return problem && `checkpoint ${generation} ${problem}`;
     },
     settled(cluster) {
       for (const node of cluster.nodes) {
-        const problem = uncut(node);
+        const problem = checkCompaction(node);
         if (problem !== undefined) return `${node.name} ${problem}`;
       }
       return undefined;
@@ -55,15 +56,15 @@ export function bounded(): Checker {
 function checkDepartedMembers(
   { genesis }: World,
   { generation, ended, records, entries, guardians }: Base,
-  endedIn: ReadonlyMap<string, number>,
+  departureGenerations: ReadonlyMap<string, number>,
 ): string | undefined {
   const isInUse = (owner: string): boolean =>
     !ended.has(owner) || records.some((record) => record.owner === owner);
-  const guarding = [...guardians].flatMap(
+  const activeGuardians = [...guardians].flatMap(
     ([owner, sets]) => (isInUse(owner) && sets.at(-1)?.members) || [],
   );
-  const needed = new Set([
-    ...guarding.map(({ member }) => member),
+  const neededMembers = new Set([
+    ...activeGuardians.map(({ member }) => member),
     ...genesis.founders.map(({ member }) => member),
     ...records.map(({ owner }) => owner),
     ...[...entries.values()].flatMap((entry) =>
@@ -71,11 +72,13 @@ function checkDepartedMembers(
     ),
   ]);
   const overdueMember = [...ended.keys()].find(
-    (member) => generation - (endedIn.get(member) ?? 0) > listedGenerations && !needed.has(member),
+    (member) =>
+      generation - (departureGenerations.get(member) ?? 0) > maxListedGenerations &&
+      !neededMembers.has(member),
   );
   return (
     overdueMember &&
-    `still lists ${overdueMember}, which ended in generation ${endedIn.get(overdueMember)}`
+    `still lists ${overdueMember}, which ended in generation ${departureGenerations.get(overdueMember)}`
   );
 }
 
@@ -87,23 +90,31 @@ function isFenceStatement(entry: SignedEntry): boolean {
  * Checks a checkpoint's size. The entry limit exempts authorities' decisions, fence statements and pending records,
  * which do not grow as members are replaced.
  */
-function tooLarge({ admissions }: Replica, base: Base, bytes: number): string | undefined {
+function checkCheckpointSize(
+  { admissions }: Replica,
+  base: Base,
+  bytes: number,
+): string | undefined {
   const all = [...base.entries.values()];
-  const named = all.flatMap((entry) => (entry.type === 'admission' ? [entry.body.member] : []));
+  const admittedMembers = all.flatMap((entry) =>
+    entry.type === 'admission' ? [entry.body.member] : [],
+  );
   const founders = admissions.roots.founders.map(({ member }) => member);
-  const listed = new Set([...founders, ...named]);
-  const retired = [...listed, ...base.guardians.keys()].find((each) => base.tombstones.has(each));
+  const listedMembers = new Set([...founders, ...admittedMembers]);
+  const retired = [...listedMembers, ...base.guardians.keys()].find((each) =>
+    base.tombstones.has(each),
+  );
   if (retired !== undefined) return `still lists ${retired}, which is retired`;
   const { length } = all.filter(
     (entry) => ['member', 'admission', 'register'].includes(entry.type) && !isFenceStatement(entry),
   );
-  if (length > entriesPerMember * listed.size)
-    return `keeps ${length} entries about ${listed.size} members`;
+  if (length > entriesPerMember * listedMembers.size)
+    return `keeps ${length} entries about ${listedMembers.size} members`;
   const pieces = base.records.reduce((sum, { owns }) => sum + owns.length, base.fallen.length);
   const maxBytes =
     all.length * entryBytes +
     pieces * pieceBytes +
-    listed.size * memberBytes +
+    listedMembers.size * memberBytes +
     base.tombstones.size * tombstoneBytes;
   return bytes > maxBytes ? `has ${bytes} bytes; the limit is ${maxBytes}` : undefined;
 }
@@ -112,7 +123,7 @@ function tooLarge({ admissions }: Replica, base: Base, bytes: number): string | 
  * Checks that an idle cluster has made any checkpoint that is due, and that the node no longer stores the entries that
  * its checkpoint covers.
  */
-function uncut(node: Machine): string | undefined {
+function checkCompaction(node: Machine): string | undefined {
   const { state, replica, disk, cluster } = node;
   const entries = state?.tuning.checkpointEntries;
   if (entries === undefined || replica === undefined || !canDecide(cluster, replica))
@@ -121,14 +132,16 @@ function uncut(node: Machine): string | undefined {
   if (isRetired(replica, node.member)) return undefined;
   const members = replica.present.size;
   const maxEntries = Math.max(entries + members, 4 * members);
-  const held = entriesAfterCut(replica);
-  if (held >= maxEntries && awaitsDeadVoters(node))
+  const entryCount = entriesAfterCut(replica);
+  if (entryCount >= maxEntries && awaitsDeadVoters(node))
     return void cluster.excuse('L11', 'a base with votes waits for dead voters');
-  if (held >= maxEntries)
-    return `has ${held} entries after its checkpoint; the next was due at ${maxEntries}`;
+  if (entryCount >= maxEntries)
+    return `has ${entryCount} entries after its checkpoint; the next was due at ${maxEntries}`;
   // Each stored update has at least one entry, so the limit on entries also applies to updates.
-  const stored = disk.updates.length;
-  return stored > maxEntries ? `stores ${stored} updates for ${held} entries` : undefined;
+  const storedUpdates = disk.updates.length;
+  return storedUpdates > maxEntries
+    ? `stores ${storedUpdates} updates for ${entryCount} entries`
+    : undefined;
 }
 
 /**
@@ -140,13 +153,14 @@ function canDecide(cluster: World, { present, admissions, view, checkpoint }: Re
   const living = [...present.keys()].filter((member) => admissions.isAdmitted(member));
   const machines = living.map((member) => cluster.nodesOf(member));
   const voting = machines.filter((nodes) => nodes.some(isVoting));
-  const previous = checkpoint?.base.voters ?? [];
-  const silent = machines.filter((nodes) => !voting.includes(nodes));
-  const missed = silent.filter(([node]) => previous.includes(node?.member ?? ''));
-  const remaining = previous.filter((member) => living.includes(member)).length;
+  const previousVoters = checkpoint?.base.voters ?? [];
+  const nonVoting = machines.filter((nodes) => !voting.includes(nodes));
+  const missingVoters = nonVoting.filter(([node]) => previousVoters.includes(node?.member ?? ''));
+  const remaining = previousVoters.filter((member) => living.includes(member)).length;
   return (
-    (2 * remaining <= previous.length || 2 * (remaining - missed.length) > previous.length) &&
-    (missed.length === 0 || 2 * missed.length < previous.length) &&
+    (2 * remaining <= previousVoters.length ||
+      2 * (remaining - missingVoters.length) > previousVoters.length) &&
+    (missingVoters.length === 0 || 2 * missingVoters.length < previousVoters.length) &&
     living.length >= minVoters &&
     voting.length >= checkpointQuorum(living.length) &&
     machines.flat().every(({ featureLevel = 0 }) => featureLevel >= checkpointLevel) &&
@@ -169,8 +183,8 @@ function awaitsDeadVoters({ cluster, replica }: Machine): boolean {
     replica?.present.has(member) === true && replica.admissions.isAdmitted(member);
   return (replica?.proposals?.all() ?? []).some(({ id, votes }) => {
     // Look up the proposal's voters on all nodes, because a quarantined node does not compute proposed checkpoints.
-    const known = cluster.nodes.map(({ state }) => state?.checkpoints?.voters.get(id));
-    const voters = known.find((each) => each !== undefined) ?? [];
+    const voterLists = cluster.nodes.map(({ state }) => state?.checkpoints?.voters.get(id));
+    const voters = voterLists.find((each) => each !== undefined) ?? [];
     const living = voters.filter(isLiving);
     const quorum = checkpointQuorum(voters.length);
     return votes.size > 0 && living.length >= quorum && living.filter(mayVote).length < quorum;

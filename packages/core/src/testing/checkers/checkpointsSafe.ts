@@ -7,43 +7,43 @@ import { setText } from '../../register/quorum.ts';
 import { isRetired } from '../../replica/checkpoints.ts';
 import type { Replica } from '../../replica/types.ts';
 import type { Checker, Machine } from '../contract/index.ts';
-import { poolsOf } from './convergence.ts';
+import { poolsFingerprint } from './convergence.ts';
 
 /**
  * What a node has derived from the replicated set. A checkpoint or a restart replaces these objects, so the old ones
  * still show what the node knew just before.
  */
-type Knowledge = Pick<Replica, 'view' | 'registers' | 'admissions' | 'pools'>;
+type DerivedState = Pick<Replica, 'view' | 'registers' | 'admissions' | 'pools'>;
 
 /** What each node knows, and what it knew before its latest checkpoint or restart. */
-class Knowledges {
-  readonly before = new Map<Machine, Knowledge>();
-  private readonly now = new Map<Machine, Knowledge>();
+class DerivedStateTracker {
+  readonly before = new Map<Machine, DerivedState>();
+  private readonly current = new Map<Machine, DerivedState>();
 
   /** Call it after each step. True if that step replaced the node's knowledge. */
   isReplaced(node: Machine): boolean {
     const { replica } = node;
-    const last = this.now.get(node);
+    const last = this.current.get(node);
     if (replica === undefined || last?.view === replica.view) return false;
     const { view, registers, admissions, pools } = replica;
-    this.now.set(node, { view, registers, admissions, pools });
+    this.current.set(node, { view, registers, admissions, pools });
     if (last !== undefined) this.before.set(node, last);
     return last !== undefined;
   }
 }
 
 /** Checks that switching to a checkpoint does not change a node's view, members, guardians or pools (S15). */
-export function checkpointKeeps(): Checker {
-  const known = new Knowledges();
+export function checkpointPreservesState(): Checker {
+  const tracker = new DerivedStateTracker();
   return {
     invariant: 'S15',
     says: 'a checkpoint that a node recomputed changes neither its view, its living members nor their guardians',
-    stepped: (node) => void known.isReplaced(node),
+    stepped: (node) => void tracker.isReplaced(node),
     checkpoint(node, { generation, isChecked }) {
       const { replica, cluster, name } = node;
-      const before = known.before.get(node);
+      const before = tracker.before.get(node);
       if (!isChecked || cluster.liars.size > 0 || !before || !replica) return undefined;
-      const changed = differenceOf(before, replica);
+      const changed = describeDifference(before, replica);
       if (changed === 'the pools' && isRetired(replica, node.member))
         return void cluster.excuse('S15', 'a retired node drops its own log');
       return changed && `checkpoint ${generation} changes ${changed} on ${name}`;
@@ -51,46 +51,50 @@ export function checkpointKeeps(): Checker {
   };
 }
 
-function differenceOf(before: Knowledge, after: Knowledge): string | undefined {
+function describeDifference(before: DerivedState, after: DerivedState): string | undefined {
   if (!equalBytes(before.view.canonicalBytes(), after.view.canonicalBytes())) return 'the view';
-  const [was, is] = [livingOf(before), livingOf(after)];
-  if (was.join() !== is.join()) return `the living members from [${was}] to [${is}]`;
-  const moved = was.find((member) => guardiansOf(before, member) !== guardiansOf(after, member));
-  if (moved !== undefined) return `the guardians of ${moved}`;
-  return poolsOf(before) === poolsOf(after) ? undefined : 'the pools';
+  const [livingBefore, livingAfter] = [livingMembers(before), livingMembers(after)];
+  if (livingBefore.join() !== livingAfter.join())
+    return `the living members from [${livingBefore}] to [${livingAfter}]`;
+  const changedMember = livingBefore.find(
+    (member) => guardiansOf(before, member) !== guardiansOf(after, member),
+  );
+  if (changedMember !== undefined) return `the guardians of ${changedMember}`;
+  return poolsFingerprint(before) === poolsFingerprint(after) ? undefined : 'the pools';
 }
 
-function livingOf({ admissions, registers }: Knowledge): readonly string[] {
+function livingMembers({ admissions, registers }: DerivedState): readonly string[] {
   return admissions.members().filter((member) => !registers.isGone(member));
 }
 
-function guardiansOf({ registers }: Knowledge, member: string): string | undefined {
+function guardiansOf({ registers }: DerivedState, member: string): string | undefined {
   const set = registers.latest(member);
   return set && setText(set);
 }
 
 /** Checks that a node which knows of a member's removal keeps that knowledge, unless its disk loses writes (S16). */
-export function endedStayEnded(): Checker {
-  const known = new Knowledges();
-  const nodes = new Map<Machine, { readonly losses: number; readonly ended: Set<string> }>();
+export function removalsArePermanent(): Checker {
+  const tracker = new DerivedStateTracker();
+  const nodes = new Map<Machine, { readonly diskLosses: number; readonly ended: Set<string> }>();
   return {
     invariant: 'S16',
     says: 'no node counts a key as living that it once knew as ended or revoked',
     stepped(node) {
       const { replica, cluster, memory, name } = node;
       if (replica === undefined) return undefined;
-      const isReplaced = known.isReplaced(node);
-      const seen = nodes.get(node);
-      if (seen?.losses !== memory.losses) {
-        nodes.set(node, { losses: memory.losses, ended: new Set() });
+      const isReplaced = tracker.isReplaced(node);
+      const tracked = nodes.get(node);
+      if (tracked?.diskLosses !== memory.losses) {
+        nodes.set(node, { diskLosses: memory.losses, ended: new Set() });
         return undefined;
       }
       if (replica.checkpoint === undefined) return undefined;
-      const before = isReplaced ? known.before.get(node) : undefined;
+      const before = isReplaced ? tracker.before.get(node) : undefined;
       if (before !== undefined) {
-        for (const { member } of cluster.nodes) if (isEnded(before, member)) seen.ended.add(member);
+        for (const { member } of cluster.nodes)
+          if (isDepartedOrRevoked(before, member)) tracked.ended.add(member);
       }
-      for (const member of seen.ended) {
+      for (const member of tracked.ended) {
         if (replica.admissions.isAdmitted(member) && !replica.registers.isGone(member))
           return `${name} counts ${member} as living, although it knew of its end`;
       }
@@ -99,7 +103,7 @@ export function endedStayEnded(): Checker {
   };
 }
 
-function isEnded({ admissions, registers }: Knowledge, member: string): boolean {
+function isDepartedOrRevoked({ admissions, registers }: DerivedState, member: string): boolean {
   return registers.isGone(member) || admissions.isRevoked(member);
 }
 
@@ -107,15 +111,15 @@ function isEnded({ admissions, registers }: Knowledge, member: string): boolean 
  * Checks that honest nodes never take two checkpoints of one generation (S17). Any two quorums share two voters, so a
  * fork needs two members that are Byzantine or lose their votes.
  */
-export function oneCheckpoint(): Checker {
-  const taken = new Map<number, { id: string; member: string; name: string }[]>();
+export function noCheckpointFork(): Checker {
+  const adoptedByGeneration = new Map<number, { id: string; member: string; name: string }[]>();
   return {
     invariant: 'S17',
     says: 'honest nodes never take two checkpoints of one generation',
     checkpoint({ cluster, member, name, replica }, { generation, id }) {
       if (cluster.liars.has(member)) return undefined;
-      const all = taken.get(generation) ?? [];
-      taken.set(generation, all);
+      const all = adoptedByGeneration.get(generation) ?? [];
+      adoptedByGeneration.set(generation, all);
       all.push({ id, member, name });
       // A force-forget undoes a checkpoint that only the named members took.
       const other = all.find(
@@ -131,7 +135,7 @@ export function oneCheckpoint(): Checker {
  * Checks that one Byzantine member cannot make others accept a forged checkpoint (S18). The simulator's fault events
  * record the ids of the checkpoints that they forge.
  */
-export function notDeceived(): Checker {
+export function noForgedCheckpoint(): Checker {
   return {
     invariant: 'S18',
     says: 'no honest node supports or takes a false checkpoint',

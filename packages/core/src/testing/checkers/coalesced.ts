@@ -6,18 +6,19 @@ import type { Checker, Machine } from '../contract/index.ts';
 import { hasNoQuorum } from '../truth/index.ts';
 
 /** The heartbeats that an owner gets to coalesce its space. It starts at the next one, and may need a second round. */
-const graceBeats = 3;
+const graceHeartbeats = 3;
 
 /** Checks at the end of the run that no owner has more than twice as many pieces as its merged space has prefixes. */
-export function coalesced(): Checker {
+export function spaceCoalesced(): Checker {
   const changedAtMs = new Map<string, number>();
   return {
     invariant: 'L10',
     says: 'an owner has at most twice as many pieces as prefixes',
     register({ member, cluster }, before, after) {
       // A change of holdings restarts the owner's time limit for coalescing, unless the change is itself a coalescing.
-      const isOwn = after.unpublished?.some(({ body }) => body.kind === 'coalesce') === true;
-      if (before?.holdings !== after.holdings && !isOwn) changedAtMs.set(member, cluster.nowMs);
+      const isCoalescing = after.unpublished?.some(({ body }) => body.kind === 'coalesce') === true;
+      if (before?.holdings !== after.holdings && !isCoalescing)
+        changedAtMs.set(member, cluster.nowMs);
       return undefined;
     },
     stepped(node, input) {
@@ -25,10 +26,10 @@ export function coalesced(): Checker {
       return `${node.name} is asked to vote for a change that its version cannot read`;
     },
     settled({ nodes, nowMs }) {
-      for (const node of nodes.filter(isBound)) {
-        const graceMs = graceBeats * (node.state?.tuning.heartbeatMs ?? 0);
+      for (const node of nodes.filter(mustCoalesce)) {
+        const graceMs = graceHeartbeats * (node.state?.tuning.heartbeatMs ?? 0);
         if (nowMs - (changedAtMs.get(node.member) ?? 0) < graceMs) continue;
-        const problem = tooManyPieces(node);
+        const problem = checkPieceCount(node);
         if (problem !== undefined) return problem;
       }
       return undefined;
@@ -51,7 +52,7 @@ function isCoalesceRequest(input: Input): boolean {
  * True if this owner must coalesce its space: it is honest, in service and without a hold-down, and its guardians have
  * a quorum and the required feature level.
  */
-function isBound({ state, replica, cluster, member }: Machine): boolean {
+function mustCoalesce({ state, replica, cluster, member }: Machine): boolean {
   if (!state?.booted || state.quarantined || state.isLeaving || cluster.liars.has(member))
     return false;
   const { holdings, guardians } = state.register.value.estate;
@@ -65,7 +66,7 @@ function isBound({ state, replica, cluster, member }: Machine): boolean {
   );
 }
 
-function tooManyPieces({ replica, state, member, name }: Machine): string | undefined {
+function checkPieceCount({ replica, state, member, name }: Machine): string | undefined {
   // Skip an owner with a grant in flight, because the view still shows that space as the donor's.
   if (state?.register.value.estate.outbox.length !== 0) return undefined;
   const owned = [...(replica?.view.ownedBy(member) ?? [])];

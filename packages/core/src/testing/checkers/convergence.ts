@@ -20,12 +20,13 @@ export function convergence(): Checker {
   return {
     invariant: 'L1',
     says: 'all views are identical within a bounded number of rounds',
-    settled: (cluster) => differentSets(cluster) ?? undelivered(cluster) ?? wrongView(cluster),
+    settled: (cluster) =>
+      checkSetsEqual(cluster) ?? checkGrantsDelivered(cluster) ?? checkViewCorrect(cluster),
   };
 }
 
 /** The nodes that exchange entries. Members send a retired node only their checkpoint, from which it learns of its end. */
-function replicating({ nodes }: World): readonly Machine[] {
+function replicatingNodes({ nodes }: World): readonly Machine[] {
   const running = nodes.filter(
     ({ replica, member }) => replica !== undefined && !isRetired(replica, member),
   );
@@ -45,20 +46,21 @@ function hasUndoneCheckpoint(node: Machine, running: readonly Machine[]): boolea
   return remaining.length > 0 && remaining.every((each) => generationOf(each) < generationOf(node));
 }
 
-function differentSets(cluster: World): string | undefined {
+function checkSetsEqual(cluster: World): string | undefined {
   const sets = new Map<string, string[]>();
-  for (const { replica, name } of replicating(cluster)) {
+  for (const { replica, name } of replicatingNodes(cluster)) {
     if (replica === undefined) continue;
     const { generation, id } = replica.checkpoint ?? {};
-    const upon = id === undefined ? '' : ` upon checkpoint ${generation}, ${id.slice(0, 8)}`;
-    const key = `${replica.hash().slice(0, 8)} (${replica.size} entries${upon})`;
+    const checkpointSuffix =
+      id === undefined ? '' : ` upon checkpoint ${generation}, ${id.slice(0, 8)}`;
+    const key = `${replica.hash().slice(0, 8)} (${replica.size} entries${checkpointSuffix})`;
     sets.set(key, [...(sets.get(key) ?? []), name]);
   }
   if (sets.size <= 1) return undefined;
   return `nodes have different sets: ${[...sets].map(([set, names]) => `${names.join(' ')}: ${set}`).join('; ')}`;
 }
 
-function undelivered(cluster: World): string | undefined {
+function checkGrantsDelivered(cluster: World): string | undefined {
   for (const { member, outbox } of cluster.registers.all()) {
     const entry = outbox.find(
       (each) =>
@@ -102,8 +104,8 @@ function isQuarantined(cluster: World, member: string): boolean {
   return cluster.nodesOf(member).some(({ state }) => state?.quarantined === true);
 }
 
-function wrongView(cluster: World): string | undefined {
-  const replica = replicating(cluster)[0]?.replica;
+function checkViewCorrect(cluster: World): string | undefined {
+  const replica = replicatingNodes(cluster)[0]?.replica;
   for (const { member, holdings } of cluster.registers.all()) {
     for (const { pool, prefix } of holdings) {
       const piece = replica?.view.lookup(pool, prefix);
@@ -112,7 +114,7 @@ function wrongView(cluster: World): string | undefined {
       if (cluster.givenUp.hasAll(member, { pool, prefix })) continue;
       // A force-forget undoes the addition of a pool that only the named members knew of.
       if (replica?.registers.isOverridden(member) && !replica.pools.current.has(pool)) continue;
-      if (piece?.owner === member || isUntold(cluster, member, pool, prefix)) continue;
+      if (piece?.owner === member || mayBeUnpublished(cluster, member, pool, prefix)) continue;
       if (hasNoQuorum(cluster, member)) continue;
       return `${member} holds ${prefix}, and the view says ${piece?.owner ?? 'several owners'}`;
     }
@@ -124,7 +126,7 @@ function wrongView(cluster: World): string | undefined {
  * True if the replicated set may lack the grant of this block, because the recipient, `member`, stopped permanently or
  * was quarantined before publishing the grant. The donor publishes it once the recipient has been silent for long.
  */
-function isUntold(cluster: World, member: string, pool: string, prefix: string): boolean {
+function mayBeUnpublished(cluster: World, member: string, pool: string, prefix: string): boolean {
   if (!isLost(cluster, member) && !isQuarantined(cluster, member)) return false;
   return cluster.registers.all().some(
     ({ member: owner, outbox, unpublished = [] }) =>
@@ -148,8 +150,8 @@ export function sameViews(): Checker {
     one.view !== other.view &&
     one.checkpoint?.id === other.checkpoint?.id &&
     one.hash() === other.hash() &&
-    (membersOf(one) !== membersOf(other) ||
-      poolsOf(one) !== poolsOf(other) ||
+    (membersFingerprint(one) !== membersFingerprint(other) ||
+      poolsFingerprint(one) !== poolsFingerprint(other) ||
       !equalBytes(one.view.canonicalBytes(), other.view.canonicalBytes()));
   return {
     invariant: 'S7',
@@ -174,11 +176,11 @@ export function sameViews(): Checker {
 }
 
 /** The current pools as a string, for comparisons. */
-export function poolsOf({ pools }: Pick<Replica, 'pools'>): string {
+export function poolsFingerprint({ pools }: Pick<Replica, 'pools'>): string {
   return JSON.stringify([...pools.current.values()]);
 }
 
-function membersOf({ members, registers }: Replica): string {
+function membersFingerprint({ members, registers }: Replica): string {
   return [...members]
     .map(([member, { sequence, nodeAddresses }]) => {
       const set = registers.latest(member);

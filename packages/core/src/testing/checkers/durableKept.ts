@@ -30,45 +30,45 @@ const answers = new WeakMap<World, Map<number, Answer>>();
 
 /** The durable allocations that callers have received and not asked to release, by address. */
 export function answersOf(cluster: World): Map<number, Answer> {
-  const known = answers.get(cluster) ?? new Map();
-  answers.set(cluster, known);
-  return known;
+  const byAddress = answers.get(cluster) ?? new Map();
+  answers.set(cluster, byAddress);
+  return byAddress;
 }
 
-function numberOf({ space }: World, binding: DurableBinding): number {
+function addressNumber({ space }: World, binding: DurableBinding): number {
   return space.numberOf(binding.pool, addressOf(binding));
 }
 
 /** Records that a caller has asked this node to release an address. */
 export function noteRelease({ cluster, member }: Machine, binding: DurableBinding): void {
-  const address = numberOf(cluster, binding);
+  const address = addressNumber(cluster, binding);
   if (answersOf(cluster).get(address)?.node.member === member) answersOf(cluster).delete(address);
 }
 
 /** Records and checks a durable address that a caller has just received. Does nothing unless `confirm` returns true. */
 export function noteAnswer(node: Machine, binding: DurableBinding, confirm: () => boolean): void {
   const { cluster } = node;
-  const address = numberOf(cluster, binding);
+  const address = addressNumber(cluster, binding);
   const other = answersOf(cluster).get(address);
-  if (other?.node.member === node.member && isSame(other, binding)) return;
+  if (other?.node.member === node.member && isSameBinding(other, binding)) return;
   if (isRemoved(node) || !confirm()) return;
-  const name = find(cluster.registers.of(node.member)[0]?.holdings ?? [], binding)?.name;
+  const name = findBinding(cluster.registers.of(node.member)[0]?.holdings ?? [], binding)?.name;
   const allocation = { ...binding, node, name };
-  const users = cluster.nodes.filter(
+  const nodesUsingAddress = cluster.nodes.filter(
     (each) =>
       !isRemoved(each) &&
       each.containers.running.some(({ addresses }) => addresses.includes(address)),
   );
   for (const problem of [
-    other && conflict(other, node),
-    ...users.map((user) => conflict(allocation, user)),
+    other && describeConflict(other, node),
+    ...nodesUsingAddress.map((user) => describeConflict(allocation, user)),
   ])
     if (problem) cluster.violated(invariant, problem);
   answersOf(cluster).set(address, allocation);
   cluster.injected('durableAnswer');
 }
 
-function isSame(one: DurableBinding, other: DurableBinding): boolean {
+function isSameBinding(one: DurableBinding, other: DurableBinding): boolean {
   return nameHashOf(one.key) === nameHashOf(other.key) && one.offset === other.offset;
 }
 
@@ -88,11 +88,11 @@ function isForceForgotten({ node, to = node.member }: Answer): boolean {
  * Describes the violation if `user` allocates a durable address that a caller already has. Undefined if a limit in
  * safety.md allows that.
  */
-function conflict(allocation: Answer, user: Machine): string | undefined {
+function describeConflict(allocation: Answer, user: Machine): string | undefined {
   const { node, pool, block } = allocation;
   const { cluster } = node;
   if (isForceForgotten(allocation)) return undefined;
-  const what = `${addressOf(allocation)} is durable on ${node.name}, and is allocated again on ${user.name}`;
+  const violation = `${addressOf(allocation)} is durable on ${node.name}, and is allocated again on ${user.name}`;
   const isCloned = cluster.nodesOf(user.member).length > 1;
   const wasRestored = [...cluster.wentBack.values()].some(({ store }) =>
     store.startsWith(`${user.member}/`),
@@ -100,20 +100,21 @@ function conflict(allocation: Answer, user: Machine): string | undefined {
   // Excuse the duplicate if the allocating node was rolled back and its disk lists the block as an offline block. That
   // disk may be from before the durable allocation, or from before the block passed to the node with the binding.
   const isOffline = wasRestored && user.disk.offline?.blocks.some(({ prefix }) => prefix === block);
-  if (!isCloned && !isOffline && !isRemoved(user) && !cluster.isTainted(pool, block)) return what;
-  cluster.excuse(invariant, what);
+  if (!isCloned && !isOffline && !isRemoved(user) && !cluster.isTainted(pool, block))
+    return violation;
+  cluster.excuse(invariant, violation);
   return undefined;
 }
 
-type Place = Omit<Holding, 'record' | 'use'> & { readonly to?: string };
+type BindingLocation = Omit<Holding, 'record' | 'use'> & { readonly to?: string };
 
 /** Looks for a binding in holdings or transfers. */
-function find(
-  places: readonly Place[],
+function findBinding(
+  places: readonly BindingLocation[],
   binding: DurableBinding,
 ): Pick<Answer, 'to' | 'name'> | undefined {
   for (const place of places.filter(({ prefix }) => prefix === binding.block)) {
-    const index = bindingsOf(place).findIndex((each) => isSame(each, binding));
+    const index = bindingsOf(place).findIndex((each) => isSameBinding(each, binding));
     if (index >= 0) return { to: place.to, name: namesOf(place)[index] };
   }
   return undefined;
@@ -123,23 +124,23 @@ function find(
  * Updates where a durable allocation is stored after a change of this node's register. Returns a violation if the
  * change lost its binding or its name.
  */
-function follow(
+function trackBinding(
   allocation: Answer,
   node: Machine,
   { holdings, outbox }: Estate,
 ): string | undefined {
-  const held = find(
+  const inHoldings = findBinding(
     holdings.filter(({ use }) => use !== 'reserve'),
     allocation,
   );
-  if (held && allocation.to === node.member) {
+  if (inHoldings && allocation.to === node.member) {
     allocation.node = node;
     node.cluster.injected('durableInherited');
   }
   if (allocation.node.member !== node.member) return undefined;
   const found =
-    held ??
-    find(
+    inHoldings ??
+    findBinding(
       outbox.map((entry) => ({ ...entry, ...entry.record.body })),
       allocation,
     );
@@ -158,17 +159,17 @@ function isAmbiguous({ holdings }: Estate): boolean {
 
 /** The checker of the workload `durableNames`. */
 export function durableKept(): Checker {
-  const confirmed = new Set<string>();
+  const confirmedReleases = new Set<string>();
 
   /** Checks that a seal carries all bindings, or drops them with the operator's confirmation. */
-  function sealed(
+  function checkSeal(
     { cluster, name, member }: Machine,
     before: Estate,
     after: Estate,
   ): string | undefined {
     const count = durableCount(before);
     if (countBindings(newEntries(before, after)) >= count) return undefined;
-    if (!confirmed.has(`${member} ${count}`))
+    if (!confirmedReleases.has(`${member} ${count}`))
       return `${name} was forgotten without a confirmation of its ${count} durable addresses`;
     for (const [address, { node, to }] of answersOf(cluster))
       if (node.member === member && to === undefined) answersOf(cluster).delete(address);
@@ -179,27 +180,27 @@ export function durableKept(): Checker {
     invariant,
     says: 'a durable address stays with its name until it is released, or an operator confirms how many are lost',
     stepped(_, input) {
-      if (input.type === 'forget') confirmed.add(`${input.member} ${input.releaseDurable}`);
+      if (input.type === 'forget') confirmedReleases.add(`${input.member} ${input.releaseDurable}`);
       return undefined;
     },
     claimed(node, address) {
       const allocation = answersOf(node.cluster).get(address);
-      return allocation && conflict(allocation, node);
+      return allocation && describeConflict(allocation, node);
     },
     register(node, before, after) {
       const { cluster, name } = node;
       if (after.durableSerial !== undefined && isAmbiguous(after))
         return `the register of ${name} binds a name or an address twice`;
-      const problem = after.sealed && before && sealed(node, before, after);
+      const problem = after.sealed && before && checkSeal(node, before, after);
       if (problem) return problem;
       for (const allocation of answersOf(cluster).values()) {
-        const lost = follow(allocation, node, after);
+        const lossDescription = trackBinding(allocation, node, after);
         if (
-          lost &&
+          lossDescription &&
           !isForceForgotten(allocation) &&
           !cluster.isTainted(allocation.pool, allocation.block)
         )
-          return `the register of ${name} lost ${lost} in ${allocation.block}`;
+          return `the register of ${name} lost ${lossDescription} in ${allocation.block}`;
       }
       return undefined;
     },

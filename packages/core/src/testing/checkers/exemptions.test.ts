@@ -7,23 +7,23 @@ import type { PlainReplica } from '../../replica/plainReplica.ts';
 import type { Machine } from '../contract/index.ts';
 import { tellForget } from '../events/index.ts';
 import { bury, type SimNode } from '../machine/index.ts';
-import { forceForget, grown, lose } from '../run/lossFixtures.ts';
+import { destroyMachines, forceForget, settledCluster } from '../run/lossFixtures.ts';
 import { hasNoQuorum, OldAllocator } from '../truth/index.ts';
 import { hasVoidAdmission, isMisledByFastClock } from '../truth/internal.ts';
 import type { Cluster } from '../world/index.ts';
-import { oneCheckpoint } from './checkpointsSafe.ts';
+import { noCheckpointFork } from './checkpointsSafe.ts';
 import { convergence } from './convergence.ts';
 import { grantedByOwner } from './givenByOwner.ts';
-import { handedOver } from './handedOver.ts';
+import { safeHandover } from './handedOver.ts';
 import { liveOnce } from './liveOnce.ts';
-import { notFenced } from './notFenced.ts';
-import { blockTimeoutMs, calmMs, notStarved } from './notStarved.ts';
+import { noFencedAllocation } from './notFenced.ts';
+import { blockTimeoutMs, notStarved, recoveryGraceMs } from './notStarved.ts';
 import { ownedOnce } from './ownerCounts.ts';
-import { served } from './served.ts';
-import { TakenBlocks } from './takenBlocks.ts';
+import { spaceRequestsServed } from './served.ts';
+import { ReclaimedBlocks } from './takenBlocks.ts';
 
 function stage(size: number): { cluster: Cluster; one: SimNode; other: SimNode } {
-  const cluster = grown(size);
+  const cluster = settledCluster(size);
   const [one, other] = cluster.nodes as [SimNode, SimNode];
   return { cluster, one, other };
 }
@@ -81,10 +81,14 @@ it.each([
     const holdDownMs = one.state?.tuning.forgetRestMs ?? 0;
     const sinceMs = cluster.nowMs;
     const block = openBlock(other);
-    const taken = new TakenBlocks();
+    const taken = new ReclaimedBlocks();
     taken.stepped(one, { type: 'start' } as never);
     if (isSealed)
-      taken.changed(other, estateOf(other), { ...estateOf(other), sealed: true, holdings: [] });
+      taken.onRegisterChange(other, estateOf(other), {
+        ...estateOf(other),
+        sealed: true,
+        holdings: [],
+      });
     cluster.runUntil(sinceMs + holdDownMs / 2);
     cluster.givenUp.members.add(other.member);
     const fenced = { ...estateOf(one), holdings: [], shut: [other.member] };
@@ -93,11 +97,11 @@ it.each([
       in: { [other.member]: 99 },
       holdings: [{ ...block, use }],
     });
-    taken.changed(one, fenced, withBlock('resting'));
+    taken.onRegisterChange(one, fenced, withBlock('resting'));
     cluster.runUntil(sinceMs + share * holdDownMs);
-    expect(taken.changed(one, withBlock('resting'), withBlock('reserve')) !== undefined).toBe(
-      isEarly,
-    );
+    expect(
+      taken.onRegisterChange(one, withBlock('resting'), withBlock('reserve')) !== undefined,
+    ).toBe(isEarly);
   },
 );
 
@@ -142,14 +146,18 @@ it.each([
       ...estateOf(one),
       holdings: [{ ...block, use }],
     });
-    const taken = new TakenBlocks();
+    const taken = new ReclaimedBlocks();
     taken.stepped(one, { type: 'start' } as never);
-    taken.changed(other, estateOf(other), { ...estateOf(other), sealed: true, holdings: [] });
-    taken.changed(one, estateOf(one), withBlock('resting'));
+    taken.onRegisterChange(other, estateOf(other), {
+      ...estateOf(other),
+      sealed: true,
+      holdings: [],
+    });
+    taken.onRegisterChange(one, estateOf(one), withBlock('resting'));
     const heir = { cluster, forgotten: [], replica: { registers: { isGone: () => true } } };
     const orders = [{ member: staged[named].member }];
     taken.stepped(heir as never, { type: 'giveUp', orders, now } as never);
-    const violation = taken.changed(one, withBlock('resting'), withBlock('reserve'));
+    const violation = taken.onRegisterChange(one, withBlock('resting'), withBlock('reserve'));
     expect(violation !== undefined).toBe(isEarly);
   },
 );
@@ -170,12 +178,12 @@ it.each([
     });
     cluster.givenUp.members.add('owner').add('bystander');
     for (const each of cluster.givenUp.blocksOf([block])) cluster.givenUp.take('owner', each);
-    const taken = new TakenBlocks();
+    const taken = new ReclaimedBlocks();
     taken.stepped(one, { type: 'start' } as never);
-    taken.changed(one, before, withBlock('resting'));
+    taken.onRegisterChange(one, before, withBlock('resting'));
     const heir = { cluster, forgotten: [], replica: { registers: { isGone: () => true } } };
     taken.stepped(heir as never, { type: 'forget', member: named, now: true } as never);
-    const violation = taken.changed(one, withBlock('resting'), withBlock('reserve'));
+    const violation = taken.onRegisterChange(one, withBlock('resting'), withBlock('reserve'));
     expect(violation !== undefined).toBe(isEarly);
   },
 );
@@ -183,15 +191,15 @@ it.each([
 it('S19 reports a block that stays closed only while its node has a quorum', () => {
   const { cluster, one } = stage(3);
   for (const block of one.state?.blocks.values() ?? []) Object.assign(block, { phase: 'lent' });
-  expect(handedOver().settled?.(cluster)).toContain('still lent on n0');
+  expect(safeHandover().settled?.(cluster)).toContain('still lent on n0');
   for (const node of cluster.nodes.slice(1)) bury(node, 'die');
-  expect(handedOver().settled?.(cluster)).toBe(undefined);
+  expect(safeHandover().settled?.(cluster)).toBe(undefined);
 });
 
 it('S10 skips a cut-off node only once it is forgotten, and no other node', () => {
   const { cluster, one, other } = stage(5);
   new OldAllocator(cluster, true).isGuarded = true;
-  const judge = (node: Machine): string | undefined => notFenced().claimed?.(node, 2);
+  const judge = (node: Machine): string | undefined => noFencedAllocation().claimed?.(node, 2);
   cluster.links.divide(new Set([other]));
   for (const peer of cluster.links.peersOf(other)) cluster.links.disconnect(other, peer);
   cluster.wronglyForgotten.add(other.member);
@@ -243,7 +251,7 @@ it.each([
     const prefix = fenced === 'all' ? prefixOf(pool.prefix) : { ...reserve, length: 32 };
     const fences = new Map([['default', { state: 'ended', fenced: [prefix] }]]);
     Object.assign(one.state ?? {}, { fences, wanted: new Set(['default']) });
-    expect(served().settled?.(cluster) !== undefined).toBe(isReported);
+    expect(spaceRequestsServed().settled?.(cluster) !== undefined).toBe(isReported);
   },
 );
 
@@ -279,7 +287,7 @@ it.each([
 ] as const)('L1 %s by a checkpoint', (_, isForgotten, ahead, isReported) => {
   const { cluster, one, other } = stage(2);
   if (isForgotten) {
-    lose(cluster, [other]);
+    destroyMachines(cluster, [other]);
     forceForget(one, [other]);
     other.isGone = false;
     other.start();
@@ -294,11 +302,11 @@ it.each([
   ['reports a remaining member', false, expect.stringContaining('holds 10.96.0.0/26')],
 ])('L1 %s with space of a pool that the view lacks', (_, isForgotten, verdict) => {
   const spare = { name: 'more', prefix: '10.96.0.0/24', blockLength: 26, subnet: 'pool' } as const;
-  const cluster = grown(2, 7, spare);
+  const cluster = settledCluster(2, 7, spare);
   const [one, other] = cluster.nodes as [SimNode, SimNode];
   const holdings = [{ ...openBlock(other), pool: 'more', prefix: '10.96.0.0/26' }];
   if (isForgotten) {
-    lose(cluster, [other]);
+    destroyMachines(cluster, [other]);
     forceForget(one, [other]);
     other.isGone = false;
   }
@@ -315,12 +323,12 @@ it.each([
   ],
 ])('S17 %s', (_, isShared, verdict) => {
   const { cluster, one, other } = stage(2);
-  const checker = oneCheckpoint();
+  const checker = noCheckpointFork();
   const take = (node: SimNode, id: string) =>
     checker.checkpoint?.(node, { generation: 1, id, isChecked: true });
   take(other, 'old');
   if (isShared) take(one, 'old');
-  lose(cluster, [other]);
+  destroyMachines(cluster, [other]);
   forceForget(one, [other]);
   expect(take(one, 'new')).toEqual(verdict);
 });
@@ -341,7 +349,7 @@ describe('L8, when a container waits and another member has reserve,', () => {
     Object.assign(other.run, { stock: () => cooling });
     Object.assign(one.run, { stock: () => [] });
     Object.assign(one.state ?? {}, { names: { kept: { has: () => isKept } } });
-    cluster.healedAtMs = cluster.nowMs - calmMs;
+    cluster.healedAtMs = cluster.nowMs - recoveryGraceMs;
     const checker = notStarved();
     let report: string | undefined;
     for (let waitedMs = 0; waitedMs <= blockTimeoutMs; waitedMs += 500) {

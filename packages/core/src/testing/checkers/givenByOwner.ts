@@ -15,7 +15,7 @@ import { undeliverableGrants } from './ownerCounts.ts';
 type Estate = Parameters<typeof changedHoldings>[1];
 
 /** The owner of each block, and the grants that the checker has seen. */
-interface Known {
+interface TrackedOwnership {
   readonly owners: Map<number, string>;
   readonly grants: ReadonlyMap<string, SignedRecord>;
 }
@@ -30,7 +30,7 @@ export function grantedByOwner(): Checker {
   /** The grants seen so far, by donor, recipient and counter. */
   const grants = new Map<string, SignedRecord>();
 
-  function take(
+  function transferOwnership(
     { cluster, member }: Machine,
     from: string,
     record: SignedRecord,
@@ -42,8 +42,8 @@ export function grantedByOwner(): Checker {
       if (cluster.liars.has(from) && owner !== from) continue;
       if (owner !== from) return `${prefix}, which ${from} granted and ${owner ?? 'nobody'} owned`;
       // A reclaim needs no signature of the owner: its guardians decide it, and the heir signs it.
-      const isTheirs = record.body.kind === 'reclaim' || record.writer === from;
-      if (!isTheirs || !verifyRecord(record, cluster.verify)) {
+      const isAuthorized = record.body.kind === 'reclaim' || record.writer === from;
+      if (!isAuthorized || !verifyRecord(record, cluster.verify)) {
         return `${prefix}, which ${from} did not sign`;
       }
       owners.set(block, member);
@@ -51,27 +51,31 @@ export function grantedByOwner(): Checker {
     return undefined;
   }
 
-  function accept(node: Machine, before: Estate | undefined, after: Estate): string | undefined {
+  function checkAcceptedGrants(
+    node: Machine,
+    before: Estate | undefined,
+    after: Estate,
+  ): string | undefined {
     if (before === undefined || before.in === after.in) return undefined;
     const { givenUp } = node.cluster;
     const isCensus = givenUp.isCensus(before, after);
-    for (const [from, last] of Object.entries(after.in)) {
+    for (const [from, lastCounter] of Object.entries(after.in)) {
       // Skip a grant counter that a census raised. A census transfers space without a grant, so a grant with that
       // number may have gone to another member.
       if (isCensus && isNamedInCensus(node.cluster, from)) continue;
-      for (let counter = (before.in[from] ?? 0) + 1; counter <= last; counter += 1) {
+      for (let counter = (before.in[from] ?? 0) + 1; counter <= lastCounter; counter += 1) {
         const record = grants.get(`${from} ${node.member} ${counter}`);
-        const problem = record && take(node, from, record);
+        const problem = record && transferOwnership(node, from, record);
         if (problem !== undefined) return `${node.name} accepts ${problem}`;
       }
     }
-    const { come } = changedHoldings(before, after);
-    dropWrittenOff(owners, node, come);
-    return held(node, come);
+    const { come: added } = changedHoldings(before, after);
+    reassignWrittenOff(owners, node, added);
+    return checkNewHoldings(node, added);
   }
 
-  function held({ cluster, member, name }: Machine, come: Estate['holdings']) {
-    for (const { pool, prefix } of come) {
+  function checkNewHoldings({ cluster, member, name }: Machine, added: Estate['holdings']) {
+    for (const { pool, prefix } of added) {
       for (const block of cluster.givenUp.blocksOf([{ pool, prefix }])) {
         const owner = owners.get(block);
         if (owner === member || cluster.tainted.has(block)) continue;
@@ -86,10 +90,12 @@ export function grantedByOwner(): Checker {
     invariant: 'S8',
     says: 'nothing changes hands but by a grant that its owner signed',
     register(node, before, after) {
-      if (before === undefined) begin(owners, node, after);
-      else inherit({ owners, grants }, node, before, after);
-      const problem = found(owners, node, before, after) ?? accept(node, before, after);
-      dropWrittenOff(owners, node, changedHoldings(before, after).come);
+      if (before === undefined) recordInitialOwners(owners, node, after);
+      else applyCensus({ owners, grants }, node, before, after);
+      const problem =
+        recordPoolAdditions(owners, node, before, after) ??
+        checkAcceptedGrants(node, before, after);
+      reassignWrittenOff(owners, node, changedHoldings(before, after).come);
       for (const { to, counter, record } of newEntries(before, after)) {
         grants.set(`${node.member} ${to} ${counter}`, record);
       }
@@ -101,7 +107,7 @@ export function grantedByOwner(): Checker {
 /**
  * Records a new machine's holdings. Blocks with a known owner keep it, so a clone or a returning node gains nothing.
  */
-function begin(
+function recordInitialOwners(
   owners: Map<number, string>,
   { cluster, member }: Machine,
   { holdings }: Estate,
@@ -114,13 +120,13 @@ function begin(
 }
 
 /** Records this member as the owner of the blocks that it gains from members that are off and force-forgotten. */
-function dropWrittenOff(
+function reassignWrittenOff(
   owners: Map<number, string>,
   { cluster, member }: Machine,
-  come: Estate['holdings'],
+  added: Estate['holdings'],
 ): void {
   if (cluster.givenUp.members.size === 0) return;
-  for (const block of cluster.givenUp.blocksOf(come)) {
+  for (const block of cluster.givenUp.blocksOf(added)) {
     if (isWrittenOff(cluster, owners.get(block) ?? member)) owners.set(block, member);
   }
 }
@@ -128,7 +134,7 @@ function dropWrittenOff(
 /**
  * Records the node that adds or grows a pool as the owner of the new blocks. Reports a block that had an owner before.
  */
-function found(
+function recordPoolAdditions(
   owners: Map<number, string>,
   { cluster, member, name }: Machine,
   before: Estate | undefined,
@@ -150,9 +156,14 @@ function found(
 }
 
 /** Updates the blocks' owners after a census, which transfers a member's space without that member's signature. */
-function inherit(known: Known, node: Machine, before: Estate, after: Estate): void {
-  forget(known, node, before, after);
-  const { owners } = known;
+function applyCensus(
+  tracked: TrackedOwnership,
+  node: Machine,
+  before: Estate,
+  after: Estate,
+): void {
+  revertLostGrants(tracked, node, before, after);
+  const { owners } = tracked;
   const { cluster, member } = node;
   const { givenUp } = cluster;
   for (const { to, record } of givenUp.leftTo(before, after)) {
@@ -179,13 +190,18 @@ function inherit(known: Known, node: Machine, before: Estate, after: Estate): vo
  * Returns to their donors the accepted grants that a register lost when a census restored it. The donors own those
  * blocks until they deliver the grants again.
  */
-function forget(known: Known, { cluster, member }: Machine, before: Estate, after: Estate): void {
-  for (const [from, last] of Object.entries(before.in)) {
+function revertLostGrants(
+  tracked: TrackedOwnership,
+  { cluster, member }: Machine,
+  before: Estate,
+  after: Estate,
+): void {
+  for (const [from, lastCounter] of Object.entries(before.in)) {
     if (isCounterDropped(before, after, from)) continue;
-    for (let counter = (after.in[from] ?? 0) + 1; counter <= last; counter += 1) {
-      const record = known.grants.get(`${from} ${member} ${counter}`);
+    for (let counter = (after.in[from] ?? 0) + 1; counter <= lastCounter; counter += 1) {
+      const record = tracked.grants.get(`${from} ${member} ${counter}`);
       for (const block of cluster.givenUp.blocksOf(record === undefined ? [] : [record.body])) {
-        if (known.owners.get(block) === member) known.owners.set(block, from);
+        if (tracked.owners.get(block) === member) tracked.owners.set(block, from);
       }
     }
   }

@@ -24,15 +24,16 @@ export function grownSafely(): Checker {
       const address = must(parseAddress(text));
       for (const { grownFrom = [], prefix, subnet } of replica.pools.current.values()) {
         if (subnet === 'block' || !contains(prefixOf(prefix), address)) continue;
-        const former = grownFrom.find((each) => isEndOf(each, address));
-        if (former !== undefined) return `${name} allocates ${text}, which ${former} reserved`;
+        const formerSubnet = grownFrom.find((each) => isSubnetBoundary(each, address));
+        if (formerSubnet !== undefined)
+          return `${name} allocates ${text}, which ${formerSubnet} reserved`;
       }
       return undefined;
     },
     settled({ nodes, liars }) {
       if (liars.size > 0) return undefined;
       for (const { name, replica } of nodes) {
-        const problem = replica && (movedGateway(replica) ?? voidGrowth(replica));
+        const problem = replica && (checkGatewayUnchanged(replica) ?? checkGrowthRecorded(replica));
         if (problem !== undefined) return `on ${name}, ${problem}`;
       }
       return undefined;
@@ -40,21 +41,22 @@ export function grownSafely(): Checker {
   };
 }
 
-function isEndOf(subnet: Cidr, { family, value }: Address): boolean {
+function isSubnetBoundary(subnet: Cidr, { family, value }: Address): boolean {
   const prefix = prefixOf(subnet);
   return value === prefix.value || (family === 4 && value === lastAddress(prefix).value);
 }
 
-function movedGateway({ pools }: Replica): string | undefined {
-  const textOf = (pool: Pool): string | undefined => {
+function checkGatewayUnchanged({ pools }: Replica): string | undefined {
+  const gatewayText = (pool: Pool): string | undefined => {
     const gateway = gatewayOf(bookPool(pool));
     return gateway && formatAddress(gateway);
   };
   for (const pool of pools.current.values()) {
     const [first] = pool.grownFrom ?? [];
     if (first === undefined || pool.gateway === 'none') continue;
-    const [was, is] = [textOf({ ...pool, prefix: first }), textOf(pool)];
-    if (was !== is) return `the gateway of ${pool.name} moved from ${was} to ${is}`;
+    const [oldGateway, newGateway] = [gatewayText({ ...pool, prefix: first }), gatewayText(pool)];
+    if (oldGateway !== newGateway)
+      return `the gateway of ${pool.name} moved from ${oldGateway} to ${newGateway}`;
   }
   return undefined;
 }
@@ -63,13 +65,17 @@ function movedGateway({ pools }: Replica): string | undefined {
  * Describes the violation if a record gives an owner to the addresses of a pool's growth, but the pool's history of
  * prefixes lacks that growth.
  */
-function voidGrowth({ view, pools }: Replica): string | undefined {
+function checkGrowthRecorded({ view, pools }: Replica): string | undefined {
   for (const { pool, grows } of view.added.map(({ addition }) => addition.body)) {
     if (grows === undefined) continue;
     const { grownFrom = [], prefix } = pools.current.get(pool.name) ?? {};
-    const steps = [...grownFrom, prefix];
-    if (steps.includes(grows) && steps[steps.indexOf(grows) + 1] === pool.prefix) continue;
-    return `${pool.name} was widened from ${grows} to ${pool.prefix}, and its history is ${steps.join(', ')}`;
+    const prefixHistory = [...grownFrom, prefix];
+    if (
+      prefixHistory.includes(grows) &&
+      prefixHistory[prefixHistory.indexOf(grows) + 1] === pool.prefix
+    )
+      continue;
+    return `${pool.name} was widened from ${grows} to ${pool.prefix}, and its history is ${prefixHistory.join(', ')}`;
   }
   return undefined;
 }

@@ -15,9 +15,9 @@ const slackMs = 120_000;
  * restarts when a delayed message of a dead owner or guardian arrives, because its recipient must assume that the
  * sender is alive.
  */
-export function guarded(): Checker {
-  let since = new Map<string, number>();
-  let nextMs = 0;
+export function deadGuardiansReplaced(): Checker {
+  let problemSinceMs = new Map<string, number>();
+  let nextCheckMs = 0;
   const lastContactMs = new Map<string, number>();
   return {
     invariant: 'L6',
@@ -25,27 +25,27 @@ export function guarded(): Checker {
     stepped({ cluster, state }, input) {
       const { nowMs, healedAtMs } = cluster;
       if (healedAtMs === undefined || state === undefined) return undefined;
-      const isParcel = input.type === 'message' || input.type === 'gossip';
-      if (isParcel && state.peers.get(input.from)?.connected !== true)
+      const isFromPeer = input.type === 'message' || input.type === 'gossip';
+      if (isFromPeer && state.peers.get(input.from)?.connected !== true)
         lastContactMs.set(input.from, nowMs);
-      if (nowMs < nextMs) return undefined;
+      if (nowMs < nextCheckMs) return undefined;
       const { heartbeatMs } = state.tuning;
-      nextMs = nowMs + heartbeatMs;
-      const before = since;
-      since = new Map();
-      const fit = cluster.nodes.filter(isFit);
+      nextCheckMs = nowMs + heartbeatMs;
+      const previousSinceMs = problemSinceMs;
+      problemSinceMs = new Map();
+      const healthyNodes = cluster.nodes.filter(isHealthy);
       for (const owner of cluster.nodes) {
-        const all = replaceable(cluster, owner, fit);
-        for (const dead of all) {
-          const what = `${dead} is dead and still a guardian of ${owner.name}`;
-          const contactTimesMs = [...all, owner.member].map(
+        const deadGuardians = replaceableGuardians(cluster, owner, healthyNodes);
+        for (const dead of deadGuardians) {
+          const violation = `${dead} is dead and still a guardian of ${owner.name}`;
+          const contactTimesMs = [...deadGuardians, owner.member].map(
             (member) => lastContactMs.get(member) ?? 0,
           );
-          const sinceMs = Math.max(before.get(what) ?? nowMs, ...contactTimesMs);
-          since.set(what, sinceMs);
+          const sinceMs = Math.max(previousSinceMs.get(violation) ?? nowMs, ...contactTimesMs);
+          problemSinceMs.set(violation, sinceMs);
           const isLate = nowMs - sinceMs > maxHeartbeats * heartbeatMs + slackMs;
           if (isLate && !hasNoQuorum(cluster, owner.member))
-            return `${what} after ${Math.round((nowMs - sinceMs) / 1000)} seconds`;
+            return `${violation} after ${Math.round((nowMs - sinceMs) / 1000)} seconds`;
         }
       }
       return undefined;
@@ -54,10 +54,14 @@ export function guarded(): Checker {
 }
 
 /** The dead guardians of a register, if all its other guardians work and enough members can replace them. */
-function replaceable(cluster: World, owner: Machine, fit: readonly Machine[]): readonly string[] {
+function replaceableGuardians(
+  cluster: World,
+  owner: Machine,
+  healthyNodes: readonly Machine[],
+): readonly string[] {
   const { member } = owner;
   const { registers } = cluster;
-  if (!fit.includes(owner) && !isStopped(cluster, member)) return [];
+  if (!healthyNodes.includes(owner) && !isStopped(cluster, member)) return [];
   if (isRemoved(cluster, member)) return [];
   const { epoch = 0, members = [] } = registers.setsOf(member).at(-1) ?? {};
   const guardians = members.map((each) => each.member);
@@ -65,17 +69,18 @@ function replaceable(cluster: World, owner: Machine, fit: readonly Machine[]): r
   if (dead.length === 0) return [];
   // Collect the members that could be guardians in the next epoch. A store that stopped voting in that epoch cannot,
   // and a clone and its original count once.
-  const able = new Set(
-    fit
+  const eligibleMembers = new Set(
+    healthyNodes
       .filter(({ disk }) => disk.acceptors.get(`${member} ${epoch + 1}`)?.abstains === undefined)
       .map((node) => node.member),
   );
-  const staying = guardians.filter((each) => able.has(each));
-  if (staying.length + dead.length < guardians.length || able.size < guardians.length) return [];
+  const staying = guardians.filter((each) => eligibleMembers.has(each));
+  if (staying.length + dead.length < guardians.length || eligibleMembers.size < guardians.length)
+    return [];
   return isFenced(cluster, member) ? [] : dead;
 }
 
-function isFit({ state, isGone, isLeaving, replica, member }: Machine): boolean {
+function isHealthy({ state, isGone, isLeaving, replica, member }: Machine): boolean {
   if (state === undefined || isGone || isLeaving) return false;
   return state.booted && !state.quarantined && replica?.registers.isGone(member) === false;
 }

@@ -6,7 +6,7 @@ import type { Checker, Machine } from '../contract/index.ts';
 import { isVm } from './handedOver.ts';
 
 /** An upper bound on the duration of an ADD, in milliseconds. */
-const addMs = 6_000;
+const maxAddDurationMs = 6_000;
 /** How long a node that looks for a VM must wait for a connected member's answer, in milliseconds. */
 const answerTimeoutMs = 1_000;
 
@@ -19,24 +19,24 @@ interface Pod {
 }
 
 /** The conditions under which a node asked its peers where a VM runs. */
-interface Search {
+interface LookupConditions {
   readonly node: Machine;
   readonly sinceMs: number;
   /** True if the cluster had at least three members throughout the search, and the node received no message. */
   isCutOff: boolean;
   /** Set at the end of the search: the members whose answer the node should have waited for. */
-  expected?: readonly string[];
+  expectedResponders?: readonly string[];
 }
 
 /**
  * Compares each new pod of a VM with its running ones. It excuses only the limits that the documentation of sticky
  * names states.
  */
-export function guestAddress(): Checker {
+export function vmKeepsAddress(): Checker {
   let pods: readonly Pod[] = [];
-  const searches = new Map<VmLookup, Search>();
+  const searches = new Map<VmLookup, LookupConditions>();
   /** Each address that each VM has had. */
-  const former = new Set<string>();
+  const formerAddresses = new Set<string>();
   return {
     invariant: 'S22',
     says: "the second pod of a VM has the guest's address",
@@ -46,7 +46,7 @@ export function guestAddress(): Checker {
         const search = searches.get(lookup) ?? { node, sinceMs: nowMs, isCutOff: true };
         search.isCutOff &&= type !== 'message' && needsContact(node, lookup);
         if (lookup.report)
-          search.expected ??=
+          search.expectedResponders ??=
             nowMs - search.sinceMs < answerTimeoutMs ? connectedMembers(node) : [];
         searches.set(lookup, search);
       }
@@ -58,17 +58,17 @@ export function guestAddress(): Checker {
       const pool = space.all.find((each) => each.name === space.poolOf(address >> 8));
       if (pool === undefined || !isClusterSticky(pool) || !node.run.seenNames) return undefined;
       const others = pods.filter((pod) => pod.name === name && pod.pool === pool.name);
-      const isFormer = former.has(`${name} ${address}`);
-      former.add(`${name} ${address}`);
+      const isFormerAddress = formerAddresses.has(`${name} ${address}`);
+      formerAddresses.add(`${name} ${address}`);
       pods = [...pods, { node, name, pool: pool.name, address, sinceMs: nowMs }];
       if (others.some((pod) => pod.address === address) || isUnreliable(node)) return undefined;
-      const recent = [...searches].filter(
+      const recentLookups = [...searches].filter(
         ([{ question }, search]) =>
           search.node === node &&
-          nowMs - search.sinceMs < addMs &&
+          nowMs - search.sinceMs < maxAddDurationMs &&
           question.vm.endsWith(`/${name}-`),
       );
-      const guest = others.find((pod) => !isExcused(pod, recent, isFormer));
+      const guest = others.find((pod) => !isExcused(pod, recentLookups, isFormerAddress));
       return (
         guest &&
         `${name} got ${space.textOf(address)} on ${node.name}, but its guest on ${guest.node.name} has ${space.textOf(guest.address)}`
@@ -102,18 +102,18 @@ function isUnreliable({ cluster, member, containers }: Machine): boolean {
 
 function isExcused(
   { node, sinceMs }: Pod,
-  searches: readonly (readonly [VmLookup, Search])[],
-  isFormer: boolean,
+  searches: readonly (readonly [VmLookup, LookupConditions])[],
+  isFormerAddress: boolean,
 ): boolean {
-  const isConcurrent = node.cluster.nowMs - sinceMs < addMs;
+  const isConcurrent = node.cluster.nowMs - sinceMs < maxAddDurationMs;
   if (isConcurrent || isUnreliable(node)) return true;
   // Excuse the new pod if its node could not ask where the VM runs, for lack of an agent or a majority, but only if the
   // pod got an address that the VM has had before.
-  if (searches.length === 0) return isFormer;
+  if (searches.length === 0) return isFormerAddress;
   return searches.some(
-    ([{ answers, report }, { isCutOff, expected = [] }]) =>
+    ([{ answers, report }, { isCutOff, expectedResponders = [] }]) =>
       !(report && answers.has(node.member)) &&
-      !expected.includes(node.member) &&
-      (isFormer || !isCutOff),
+      !expectedResponders.includes(node.member) &&
+      (isFormerAddress || !isCutOff),
   );
 }

@@ -4,7 +4,7 @@ import type { Checker, Machine, World } from '../contract/index.ts';
 import { hasNoQuorum, wasGivenUp } from '../truth/index.ts';
 
 /**
- * True for the sticky name of a VM's pod. `handedOver` checks a VM's second pod, which the general checkers of live
+ * True for the sticky name of a VM's pod. `safeHandover` checks a VM's second pod, which the general checkers of live
  * addresses skip.
  */
 export function isVm(name: string | undefined): boolean {
@@ -31,9 +31,9 @@ interface Pod {
  * Checks after every step that the address of each VM's pod is in an open block of its node, or is being handed over to
  * that node. `liveOnce` detects any other container that gets the address.
  */
-export function handedOver(): Checker {
+export function safeHandover(): Checker {
   let pods: readonly Pod[] = [];
-  const checkPods = (): string | undefined => pods.map(whyUnprotected).find(Boolean);
+  const checkPods = (): string | undefined => pods.map(checkPodProtected).find(Boolean);
   return {
     invariant: 'S19',
     says: 'an address is live twice only in two pods of one VM, during a handover',
@@ -50,7 +50,7 @@ export function handedOver(): Checker {
     stepped: (_, { type }) => (type.endsWith('ersisted') ? checkPods() : undefined),
     settled(cluster) {
       for (const node of cluster.nodes) {
-        const problem = leftOver(node, pods);
+        const problem = checkHandoversEnded(node, pods);
         // Exempt a node without a quorum, because ending a handover needs a register write.
         if (problem !== undefined && !hasNoQuorum(cluster, node.member)) return problem;
       }
@@ -63,7 +63,7 @@ function isExcused({ cluster, member }: Machine): boolean {
   return wasGivenUp(cluster, member) || cluster.nodesOf(member).length > 1;
 }
 
-function whyUnprotected({ node, address }: Pod): string | undefined {
+function checkPodProtected({ node, address }: Pod): string | undefined {
   const { cluster, member, name } = node;
   const block = cluster.space.prefixOf(address >> 8);
   const covers = ({ member: owner, holdings, outbox }: Estate): boolean =>
@@ -97,7 +97,7 @@ function isAccepted(
  * Reports a handover that should have ended. At the end of a run, its block may stay closed only while its target has
  * the pod or cannot answer.
  */
-function leftOver(
+function checkHandoversEnded(
   { state, cluster, name, isLeaving }: Machine,
   pods: readonly Pod[],
 ): string | undefined {

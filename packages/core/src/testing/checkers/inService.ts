@@ -11,13 +11,13 @@ import { hasNoQuorum, isLost, isRetiredIn } from '../truth/index.ts';
  */
 export function outOfService(cluster: World): string | undefined {
   for (const node of cluster.nodes) {
-    const problem = problemOf(node) ?? strandedSpace(node) ?? unfinishedLeave(node);
+    const problem = serviceProblem(node) ?? strandedSpace(node) ?? unfinishedLeave(node);
     if (problem !== undefined) return `${node.name} ${problem}`;
   }
   return undefined;
 }
 
-function problemOf({ cluster, member, state, replica }: Machine): string | undefined {
+function serviceProblem({ cluster, member, state, replica }: Machine): string | undefined {
   if (state === undefined || replica === undefined || state.hasLeft) return undefined;
   if (state.quarantined) return 'is in quarantine';
   if (replica.registers.isGone(member)) return undefined;

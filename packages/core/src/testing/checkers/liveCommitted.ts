@@ -6,7 +6,7 @@ import type { Checker, Machine } from '../contract/index.ts';
 import { changedHoldings, wasGivenUp } from '../truth/index.ts';
 import { isVm } from './handedOver.ts';
 
-interface Blocks {
+interface BlockCounts {
   /** For each block, how many of the member's holdings list it as open. The count is 2 only for a cloned member. */
   readonly committed: Map<number, number>;
   /** For each block, the number of addresses that the member's containers use in it. */
@@ -18,9 +18,9 @@ interface Blocks {
  * a clone may release a block that the original uses, or the reverse; and a member that was forgotten while it ran owns
  * no blocks for its containers.
  */
-export function liveCommitted(): Checker {
-  const members = new Map<string, Blocks>();
-  const blocksOf = ({ member }: Machine): Blocks => {
+export function liveInOpenBlocks(): Checker {
+  const members = new Map<string, BlockCounts>();
+  const blocksOf = ({ member }: Machine): BlockCounts => {
     let blocks = members.get(member);
     if (blocks === undefined) {
       blocks = { committed: new Map(), live: new Map() };
@@ -28,8 +28,8 @@ export function liveCommitted(): Checker {
     }
     return blocks;
   };
-  const add = (counts: Map<number, number>, block: number, by: number): void => {
-    counts.set(block, (counts.get(block) ?? 0) + by);
+  const add = (counts: Map<number, number>, block: number, delta: number): void => {
+    counts.set(block, (counts.get(block) ?? 0) + delta);
   };
   return {
     invariant: 'S4',
@@ -39,8 +39,8 @@ export function liveCommitted(): Checker {
       const block = address >> 8;
       add(live, block, 1);
       if (committed.get(block) || isVm(name)) return undefined;
-      const what = `${node.name} has ${node.cluster.space.textOf(address)} on a container, and its block is not committed there`;
-      return violationUnlessExcused(node, what);
+      const violation = `${node.name} has ${node.cluster.space.textOf(address)} on a container, and its block is not committed there`;
+      return violationUnlessExcused(node, violation);
     },
     freed(node, address) {
       add(blocksOf(node).live, address >> 8, -1);
@@ -58,8 +58,8 @@ export function liveCommitted(): Checker {
       for (const { pool, prefix, use } of gone) {
         const block = space.range(pool, prefix).from;
         if (use !== 'committed' || committed.get(block) || !live.get(block)) continue;
-        const what = `${node.name} closed ${prefix} with ${live.get(block)} live addresses in it`;
-        const problem = violationUnlessExcused(node, what);
+        const violation = `${node.name} closed ${prefix} with ${live.get(block)} live addresses in it`;
+        const problem = violationUnlessExcused(node, violation);
         if (problem !== undefined) return problem;
       }
       return undefined;
@@ -67,10 +67,10 @@ export function liveCommitted(): Checker {
   };
 }
 
-function violationUnlessExcused(node: Machine, what: string): string | undefined {
+function violationUnlessExcused(node: Machine, violation: string): string | undefined {
   const { cluster, member } = node;
-  if (!wasGivenUp(cluster, member) && !isTwofold(node)) return what;
-  cluster.excuse('S4', what);
+  if (!wasGivenUp(cluster, member) && !isAffectedByClone(node)) return violation;
+  cluster.excuse('S4', violation);
   return undefined;
 }
 
@@ -78,11 +78,13 @@ function violationUnlessExcused(node: Machine, what: string): string | undefined
  * True while a machine and its clone both act as this member, and then until the remaining one has read its register
  * from its guardians. A machine whose agent no longer starts counts for as long as its containers run.
  */
-function isTwofold({ cluster, member }: Machine): boolean {
+function isAffectedByClone({ cluster, member }: Machine): boolean {
   const nodes = cluster.nodesOf(member);
-  const left = nodes.filter(({ isGone, containers }) => !isGone || containers.running.length > 0);
+  const activeNodes = nodes.filter(
+    ({ isGone, containers }) => !isGone || containers.running.length > 0,
+  );
   if (nodes.length === 1) return false;
-  const [only] = left;
-  const { state } = only ?? {};
-  return left.length > 1 || state?.booted !== true || state.quarantined;
+  const [soleNode] = activeNodes;
+  const { state } = soleNode ?? {};
+  return activeNodes.length > 1 || state?.booted !== true || state.quarantined;
 }

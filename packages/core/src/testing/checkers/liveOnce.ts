@@ -4,18 +4,18 @@ import type { Checker, Machine, World } from '../contract/index.ts';
 import { isNamedInCensus, wasGivenUp } from '../truth/index.ts';
 import { DetectedClones } from './detectedClones.ts';
 import { isVm } from './handedOver.ts';
-import { PinsInForce } from './pins.ts';
-import { TakenBlocks } from './takenBlocks.ts';
+import { ActivePins } from './pins.ts';
+import { ReclaimedBlocks } from './takenBlocks.ts';
 
 /** One container's use of an address. */
-interface Use {
+interface AddressUse {
   readonly node: Machine;
   readonly name: string | undefined;
   readonly block: number;
   /** True if the node's member was already forgotten when the container got the address. */
-  readonly isLate: boolean;
+  readonly isAfterRemoval: boolean;
   /** True if the machine had been told that it is a clone when the container got the address. */
-  readonly isDetected: boolean;
+  readonly isDetectedClone: boolean;
   /** True if a clone of the container's machine has closed the address's block. */
   isClosedByCopy: boolean;
 }
@@ -23,17 +23,17 @@ interface Use {
 /**
  * Remembers which nodes have each live address, and checks that no hold-down ends early. A duplicate that a documented limit allows
  * is no violation: `cluster.excused` counts it under `S1: <limit>`, and their total under `S1`. What a machine allocates after it can
- * know of its removal is never excused: see `afterTheEnd`.
+ * know of its removal is never excused: see `stopsAfterRemoval`.
  */
 export function liveOnce(): Checker {
-  const live = new Map<number, readonly Use[]>();
-  const taken = new TakenBlocks();
+  const usesByAddress = new Map<number, readonly AddressUse[]>();
+  const reclaimedBlocks = new ReclaimedBlocks();
   const clones = new DetectedClones();
-  const pins = new PinsInForce();
+  const pins = new ActivePins();
   /** For each machine, the blocks that a clone has closed since the machine itself last wrote its register. */
   const closedByCopy = new Map<Machine, ReadonlySet<number>>();
 
-  function noteCopies({ cluster, member }: Machine, before: Estate, after: Estate): void {
+  function trackCloneClosures({ cluster, member }: Machine, before: Estate, after: Estate): void {
     const copies = cluster.nodesOf(member);
     if (copies.length < 2 || after.sealed) return;
     const closed = closedBlocks(cluster, before, after);
@@ -41,7 +41,7 @@ export function liveOnce(): Checker {
       if (after.bootNonce.startsWith(`${copy.name}-`)) closedByCopy.delete(copy);
       else closedByCopy.set(copy, new Set([...(closedByCopy.get(copy) ?? []), ...closed]));
     }
-    for (const use of closed.length > 0 ? [...live.values()].flat() : [])
+    for (const use of closed.length > 0 ? [...usesByAddress.values()].flat() : [])
       use.isClosedByCopy ||= closedByCopy.get(use.node)?.has(use.block) === true;
   }
 
@@ -49,13 +49,13 @@ export function liveOnce(): Checker {
     invariant: 'S1',
     says: 'no address is live on two nodes',
     stepped(node, input) {
-      for (const each of [taken, pins, clones]) each.stepped(node, input);
+      for (const each of [reclaimedBlocks, pins, clones]) each.stepped(node, input);
       return undefined;
     },
     register(node, before, after) {
       if (before === undefined) return undefined;
-      noteCopies(node, before, after);
-      return taken.changed(node, before, after);
+      trackCloneClosures(node, before, after);
+      return reclaimedBlocks.onRegisterChange(node, before, after);
     },
     claimed(node, address, name) {
       const { cluster, member } = node;
@@ -65,33 +65,33 @@ export function liveOnce(): Checker {
         node,
         name,
         block,
-        isLate: wasGivenUp(cluster, member),
+        isAfterRemoval: wasGivenUp(cluster, member),
         isClosedByCopy,
-        isDetected: clones.has(node),
+        isDetectedClone: clones.has(node),
       };
-      const others = live.get(address) ?? [];
-      live.set(address, [...others, use]);
+      const others = usesByAddress.get(address) ?? [];
+      usesByAddress.set(address, [...others, use]);
       for (const other of others) {
         const text = cluster.space.textOf(address);
         if (other.node === node) return `${node.name} allocates ${text} to two containers`;
         if (name === other.name && isVm(name)) continue;
-        const what = `${text} is live on ${other.node.name} and on ${node.name}`;
-        const limit = limitOf(use, other, taken, pins);
-        if (limit === undefined) return what;
-        excuse(cluster, limit, what);
+        const violation = `${text} is live on ${other.node.name} and on ${node.name}`;
+        const limit = findExcusingLimit(use, other, reclaimedBlocks, pins);
+        if (limit === undefined) return violation;
+        excuseViolation(cluster, limit, violation);
       }
       return undefined;
     },
     freed(node, address) {
-      const left = (live.get(address) ?? []).filter((each) => each.node !== node);
-      if (left.length > 0) live.set(address, left);
-      else live.delete(address);
+      const remainingUses = (usesByAddress.get(address) ?? []).filter((each) => each.node !== node);
+      if (remainingUses.length > 0) usesByAddress.set(address, remainingUses);
+      else usesByAddress.delete(address);
     },
   };
 }
 
-function excuse(cluster: World, limit: string, what: string): void {
-  cluster.excuse('S1', what);
+function excuseViolation(cluster: World, limit: string, violation: string): void {
+  cluster.excuse('S1', violation);
   cluster.excused.set(`S1: ${limit}`, (cluster.excused.get(`S1: ${limit}`) ?? 0) + 1);
 }
 
@@ -103,19 +103,24 @@ function closedBlocks({ givenUp }: World, before: Estate, after: Estate): readon
 }
 
 /** The limit in safety.md that allows a new use of an address beside an earlier one. */
-function limitOf(use: Use, other: Use, taken: TakenBlocks, pins: PinsInForce): string | undefined {
+function findExcusingLimit(
+  use: AddressUse,
+  other: AddressUse,
+  reclaimedBlocks: ReclaimedBlocks,
+  pins: ActivePins,
+): string | undefined {
   const { node, block } = use;
-  if (use.isDetected || other.isDetected) return undefined;
+  if (use.isDetectedClone || other.isDetectedClone) return undefined;
   if (node.member === other.node.member) return 'two copies of a machine allocate from one block';
   if (use.isClosedByCopy || other.isClosedByCopy)
     return 'one copy of a machine gave up a block that the other uses';
-  if ([node, other.node].some((each) => keepsWhatItGave(each, node, block)))
+  if ([node, other.node].some((each) => holdsGrantedBlock(each, node, block)))
     return 'a Byzantine member uses addresses that it granted';
   if (isGrantedTwice(node, block)) return 'a Byzantine member granted addresses twice';
   // A pin protects a node from its heirs. It cannot protect an heir from the block's forgotten former owner.
   return [other, use]
-    .filter((each) => !pins.of(each.node).includes(block))
-    .map((each) => limitOfForgotten(each, taken))
+    .filter((each) => !pins.pinnedBlocks(each.node).includes(block))
+    .map((each) => forgottenNodeLimit(each, reclaimedBlocks))
     .find(Boolean);
 }
 
@@ -123,19 +128,22 @@ function limitOf(use: Use, other: Use, taken: TakenBlocks, pins: PinsInForce): s
  * The documented limit that excuses a duplicate address on a forgotten node, if any. It applies only to a block that
  * was taken from that node, and only after its hold-down.
  */
-function limitOfForgotten({ node, block, isLate }: Use, taken: TakenBlocks): string | undefined {
+function forgottenNodeLimit(
+  { node, block, isAfterRemoval }: AddressUse,
+  reclaimedBlocks: ReclaimedBlocks,
+): string | undefined {
   const { cluster, member } = node;
-  if (!isLate && !wasGivenUp(cluster, member)) return undefined;
-  const own = taken.of(block).filter((each) => each.member === member);
+  if (!isAfterRemoval && !wasGivenUp(cluster, member)) return undefined;
+  const ownLosses = reclaimedBlocks.forBlock(block).filter((each) => each.member === member);
   // The census may have taken the block from another member, because force-forgotten machines that return can complete
   // a grant among themselves.
-  const among = isNamedInCensus(cluster, member) ? taken.of(block) : [];
-  const loss = own[0] ?? among.findLast(({ by }) => by === 'census');
-  const end = loss && taken.endOf(cluster, loss);
-  if (end === undefined) return undefined;
-  if (loss?.by === 'census') return `a force-forgotten machine runs, ${end}`;
-  if (cluster.wronglyForgotten.has(member)) return `a running node was forgotten, ${end}`;
-  return `a forgotten node starts with offline blocks, ${end}`;
+  const censusLosses = isNamedInCensus(cluster, member) ? reclaimedBlocks.forBlock(block) : [];
+  const loss = ownLosses[0] ?? censusLosses.findLast(({ cause }) => cause === 'census');
+  const holdDownEnd = loss && reclaimedBlocks.holdDownEndReason(cluster, loss);
+  if (holdDownEnd === undefined) return undefined;
+  if (loss?.cause === 'census') return `a force-forgotten machine runs, ${holdDownEnd}`;
+  if (cluster.wronglyForgotten.has(member)) return `a running node was forgotten, ${holdDownEnd}`;
+  return `a forgotten node starts with offline blocks, ${holdDownEnd}`;
 }
 
 /** True for a block that was granted twice, unless this node has it by a record that a resolution upholds. */
@@ -156,15 +164,15 @@ function isGrantedTwice(node: Machine, block: number): boolean {
  * other machine's replica has a dispute resolution in which `byzantineNode` yields the block, because `byzantineNode` must then have
  * stopped using it.
  */
-function keepsWhatItGave(
+function holdsGrantedBlock(
   byzantineNode: Machine,
   { cluster, replica }: Machine,
   block: number,
 ): boolean {
-  const held = holdingOf(byzantineNode, block);
-  if (!held || !cluster.keptBack.has(`${byzantineNode.member} ${held.record} ${block}`))
+  const holding = holdingOf(byzantineNode, block);
+  if (!holding || !cluster.keptBack.has(`${byzantineNode.member} ${holding.record} ${block}`))
     return false;
-  const lost = { prefix: cluster.space.prefixOf(block), record: held.record };
+  const lost = { prefix: cluster.space.prefixOf(block), record: holding.record };
   return !replica?.ids().some((id) => {
     const entry = replica.get(id);
     if (entry?.type !== 'ruling' || entry.writer !== byzantineNode.member) return false;

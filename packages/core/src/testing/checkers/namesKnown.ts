@@ -11,21 +11,23 @@ export function namesKnown(): Checker {
     invariant: 'L9',
     says: 'all nodes know the addresses of sticky names, and which of them are in use',
     settled({ nodes }) {
-      const sound = nodes.filter(isSound);
-      const [first] = sound;
-      const other = sound.find((node) => first !== undefined && tableOf(node) !== tableOf(first));
+      const healthyNodes = nodes.filter(isHealthy);
+      const [first] = healthyNodes;
+      const other = healthyNodes.find(
+        (node) => first !== undefined && tableFingerprint(node) !== tableFingerprint(first),
+      );
       if (other !== undefined) return `${first?.name} and ${other.name} know different names`;
-      return sound.map(mistakeOf).find((mistake) => mistake !== undefined);
+      return healthyNodes.map(checkNamesInUse).find((problem) => problem !== undefined);
     },
   };
 }
 
-function isSound({ state, run, cluster, member, isLeaving }: Machine): boolean {
+function isHealthy({ state, run, cluster, member, isLeaving }: Machine): boolean {
   if (state?.names === undefined || run.seenNames === undefined) return false;
   return state.booted && !state.quarantined && !isLeaving && !cluster.liars.has(member);
 }
 
-function tableOf({ state }: Machine): string {
+function tableFingerprint({ state }: Machine): string {
   const rows = (state ? bindingsOf(state) : []).map(
     ({ prefix, version, key, releasedAtMs }) => `${prefix} ${version} ${key} ${releasedAtMs}`,
   );
@@ -33,7 +35,7 @@ function tableOf({ state }: Machine): string {
 }
 
 /** Checks that this node's table of sticky names marks as used exactly the addresses of its named containers. */
-function mistakeOf(node: Machine): string | undefined {
+function checkNamesInUse(node: Machine): string | undefined {
   const { state, replica, containers, cluster, name, member } = node;
   if (state === undefined) return undefined;
   const { space } = cluster;

@@ -3,7 +3,7 @@ import type { MemberId } from '../../crypto/types.ts';
 import type { Checker, Machine } from '../contract/index.ts';
 import { wasGivenUp } from '../truth/index.ts';
 
-const causes: Readonly<Record<string, readonly string[]>> = {
+const faultsByAlarm: Readonly<Record<string, readonly string[]>> = {
   dispute: [
     'equivocate',
     'forge',
@@ -46,7 +46,7 @@ const causes: Readonly<Record<string, readonly string[]>> = {
 };
 
 /** Alarms about grants. A forgotten member that does not know it yet may raise them when its grants are taken back. */
-const trades: ReadonlySet<string> = new Set(['dispute', 'rolled-back']);
+const grantAlarmCodes: ReadonlySet<string> = new Set(['dispute', 'rolled-back']);
 
 function involvesForgotten({ cluster, member }: Machine, other: MemberId | undefined): boolean {
   return wasGivenUp(cluster, member) || (other !== undefined && wasGivenUp(cluster, other));
@@ -75,8 +75,8 @@ export function noFalseAlarm(): Checker {
       // No fault excuses a disagreement between a node and its own run directory.
       if (cause === 'block-unlisted') return `${node.name}: ${message}`;
       if (code === 'checkpoint' && isCheckpointAlarmRight(node, cause)) return undefined;
-      if (causes[code]?.some((fault) => node.cluster.tried.has(fault))) return undefined;
-      if (trades.has(code) && involvesForgotten(node, member)) return undefined;
+      if (faultsByAlarm[code]?.some((fault) => node.cluster.tried.has(fault))) return undefined;
+      if (grantAlarmCodes.has(code) && involvesForgotten(node, member)) return undefined;
       return `${node.name} raises a false alarm (${code}): ${message}`;
     },
   };

@@ -1,9 +1,9 @@
 /** L13: a member that accepts no grants does not drain its donor. */
 import type { Checker } from '../contract/index.ts';
-import { isOutside } from './outsideZone.ts';
+import { isOutsideZone } from './outsideZone.ts';
 
 /** Grants that are decided within this time count as one batch. Milliseconds. */
-const batchMs = 10_000;
+const batchWindowMs = 10_000;
 /**
  * The most batches of grants that may follow an unaccepted grant. Several are allowed, because a donor that lacked a
  * quorum decides its proposed and queued grants late.
@@ -14,8 +14,8 @@ const maxBatches = 3;
  * Counts how many batches of grants a donor sends after an unaccepted one, once faults have stopped. Grants that answer
  * no request do not count.
  */
-export function notDrained(): Checker {
-  const behind = new Map<string, { readonly batches: number; readonly atMs: number }>();
+export function donorNotDrained(): Checker {
+  const unacceptedBatches = new Map<string, { readonly batches: number; readonly atMs: number }>();
   return {
     invariant: 'L13',
     says: 'a donor stops granting space to a member that does not accept it',
@@ -24,15 +24,15 @@ export function notDrained(): Checker {
       if (cluster.healedAtMs === undefined || node.isLeaving) return undefined;
       for (const { to, counter, record, promisedTo } of outbox) {
         const isNew = counter > (before?.out[to] ?? 0) && record.body.kind === 'grant';
-        if (!isNew || promisedTo !== undefined || isOutside(node, record.body.pool)) continue;
+        if (!isNew || promisedTo !== undefined || isOutsideZone(node, record.body.pool)) continue;
         const oldest = outbox.find((entry) => entry.to === to)?.counter;
         if (oldest === counter) continue;
         const key = `${member} ${to} ${oldest}`;
-        const { batches = 0, atMs = Number.NEGATIVE_INFINITY } = behind.get(key) ?? {};
-        if (cluster.nowMs - atMs < batchMs) continue;
+        const { batches = 0, atMs = Number.NEGATIVE_INFINITY } = unacceptedBatches.get(key) ?? {};
+        if (cluster.nowMs - atMs < batchWindowMs) continue;
         if (batches === maxBatches)
           return `${name} makes grant ${counter} to ${to}, which has not accepted grant ${oldest}`;
-        behind.set(key, { batches: batches + 1, atMs: cluster.nowMs });
+        unacceptedBatches.set(key, { batches: batches + 1, atMs: cluster.nowMs });
       }
       return undefined;
     },

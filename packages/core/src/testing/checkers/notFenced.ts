@@ -4,31 +4,32 @@ import { OldAllocator, wasGivenUp } from '../truth/index.ts';
 import { isSecondPod } from './handedOver.ts';
 
 /** Compares each allocation with the old allocator itself, not with what any node knows of it. */
-export function notFenced(): Checker {
+export function noFencedAllocation(): Checker {
   return {
     invariant: 'S10',
     says: 'once a migration has begun, no node allocates an address that the old allocator may use',
     claimed(machine, address, pod) {
       const { name, cluster } = machine;
-      const old = OldAllocator.of(cluster);
-      const objection = old?.objection(address);
-      if (old === undefined || objection === undefined) return undefined;
+      const oldAllocator = OldAllocator.of(cluster);
+      const objection = oldAllocator?.objection(address);
+      if (oldAllocator === undefined || objection === undefined) return undefined;
       if (isSecondPod(machine, address, pod))
         return void cluster.excuse('S10', "a VM's second pod");
       if (wasGivenUp(cluster, machine.member))
         return void cluster.excuse('S10', 'a forgotten node does not learn of the fence');
       // Ignore the machines of departed members. It is a documented limit that ending a migration does not check them.
-      const ended = cluster.nodes.filter(
-        ({ state }) => state?.fences?.get(old.pool.name)?.state === 'ended',
+      const nodesPastMigration = cluster.nodes.filter(
+        ({ state }) => state?.fences?.get(oldAllocator.pool.name)?.state === 'ended',
       );
-      const members = old.living.filter(
-        ({ node }) => !ended.some(({ replica }) => replica?.registers.isGone(node.member)),
+      const members = oldAllocator.living.filter(
+        ({ node }) =>
+          !nodesPastMigration.some(({ replica }) => replica?.registers.isGone(node.member)),
       );
-      if (old.objection(address, members) === undefined)
+      if (oldAllocator.objection(address, members) === undefined)
         return void cluster.excuse('S10', 'the old allocator runs on a forgotten machine');
       return `${name} allocates ${cluster.space.textOf(address)}, and ${objection}`;
     },
-    settled: stillFenced,
+    settled: checkFencesLifted,
   };
 }
 
@@ -36,17 +37,19 @@ export function notFenced(): Checker {
  * Reports addresses that are still fenced at the end of a run. By then any remaining operator has finished the
  * migration, so only dead members may still have held addresses.
  */
-function stillFenced(cluster: World): string | undefined {
-  const old = OldAllocator.of(cluster);
-  const able = cluster.nodes.filter(
+function checkFencesLifted(cluster: World): string | undefined {
+  const oldAllocator = OldAllocator.of(cluster);
+  const healthyNodes = cluster.nodes.filter(
     ({ state, isLeaving }) => state?.booted === true && !state.isInDoubt && !isLeaving,
   );
-  const hasOperator = able.some(({ member, replica }) => replica?.admissions.mayOrder(member));
-  if (old === undefined || !hasOperator) return undefined;
-  for (const { name, state } of able) {
-    const fence = state?.fences?.get(old.pool.name);
+  const hasOperator = healthyNodes.some(({ member, replica }) =>
+    replica?.admissions.mayOrder(member),
+  );
+  if (oldAllocator === undefined || !hasOperator) return undefined;
+  for (const { name, state } of healthyNodes) {
+    const fence = state?.fences?.get(oldAllocator.pool.name);
     if (fence?.state === 'open') return `the migration is still open on ${name}`;
-    const holder = able.find(({ member }) => fence?.held.has(member));
+    const holder = healthyNodes.find(({ member }) => fence?.held.has(member));
     if (holder !== undefined) return `${name} still fences addresses of ${holder.name}`;
   }
   return undefined;

@@ -9,14 +9,14 @@ import { ofUse } from '../../estate/index.ts';
 import type { Pool } from '../../pool/types.ts';
 import type { Checker, Machine } from '../contract/index.ts';
 import { givesWhatIsThere, hasNoGuardians, hasNoQuorum } from '../truth/index.ts';
-import { isOutside } from './outsideZone.ts';
+import { isOutsideZone } from './outsideZone.ts';
 
 /** After the last fault, connections and registers get this long to recover. Milliseconds. */
-export const calmMs = 120_000;
+export const recoveryGraceMs = 120_000;
 /** The milliseconds within which a block must arrive: the plugin's wait, minus the interval between its attempts. */
 export const blockTimeoutMs = 4_500;
 /** Block requests at most this far apart belong to one wait. */
-export const gapMs = 1_100;
+export const maxRequestGapMs = 1_100;
 
 /** A series of unserved block requests of one node, and the blocks that were available throughout. */
 interface Wait {
@@ -26,7 +26,7 @@ interface Wait {
 }
 
 /** Space that its owner could grant. */
-interface Spare {
+interface SpareSpace {
   readonly prefix: Cidr;
   readonly description: string;
 }
@@ -39,31 +39,38 @@ interface Spare {
 export function notStarved(): Checker {
   const waits = new Map<Machine, Map<string, Wait>>();
   const checkedShortages = new WeakSet<object>();
-  let freedMs = Number.NEGATIVE_INFINITY;
+  let lastReleaseMs = Number.NEGATIVE_INFINITY;
   return {
     invariant: 'L8',
     says: 'a container gets an address if any node has a block to spare',
     claimed: (node) => void waits.delete(node),
     freed({ cluster }) {
-      freedMs = cluster.nowMs;
+      lastReleaseMs = cluster.nowMs;
     },
     stepped(node, input) {
       const { cluster, state } = node;
       const { nowMs, healedAtMs = Number.POSITIVE_INFINITY } = cluster;
-      if (nowMs - healedAtMs < calmMs || state === undefined) return undefined;
+      if (nowMs - healedAtMs < recoveryGraceMs || state === undefined) return undefined;
       if (input.type === 'message' && input.message.type === 'stock')
-        return nowMs - freedMs < gapMs ? undefined : falselyFull(node, state, checkedShortages);
+        return nowMs - lastReleaseMs < maxRequestGapMs
+          ? undefined
+          : checkFullPoolReports(node, state, checkedShortages);
       if (input.type !== 'wanted' || input.requested !== undefined) return undefined;
-      const ofNode = waits.get(node) ?? new Map<string, Wait>();
-      waits.set(node, ofNode);
-      const now = availableTo(node, input.pool, input.excluded ?? []);
-      const before = ofNode.get(input.pool);
-      const still = before?.available.filter((each) => now.includes(each)) ?? [];
-      const isSame = before !== undefined && nowMs - before.lastMs <= gapMs && still.length > 0;
-      const wait = isSame ? { ...before, available: still } : { sinceMs: nowMs, available: now };
-      ofNode.set(input.pool, { ...wait, lastMs: nowMs });
+      const waitsByPool = waits.get(node) ?? new Map<string, Wait>();
+      waits.set(node, waitsByPool);
+      const availableNow = grantableBlocks(node, input.pool, input.excluded ?? []);
+      const before = waitsByPool.get(input.pool);
+      const stillAvailable = before?.available.filter((each) => availableNow.includes(each)) ?? [];
+      const isSameWait =
+        before !== undefined &&
+        nowMs - before.lastMs <= maxRequestGapMs &&
+        stillAvailable.length > 0;
+      const wait = isSameWait
+        ? { ...before, available: stillAvailable }
+        : { sinceMs: nowMs, available: availableNow };
+      waitsByPool.set(input.pool, { ...wait, lastMs: nowMs });
       if (nowMs - wait.sinceMs < blockTimeoutMs) return undefined;
-      return `a container on ${node.name} waits in vain for an address of ${input.pool}, and ${still[0]}`;
+      return `a container on ${node.name} waits in vain for an address of ${input.pool}, and ${stillAvailable[0]}`;
     },
   };
 }
@@ -72,11 +79,15 @@ export function notStarved(): Checker {
  * Returns the blocks of the pool `name` that could be granted to this node. Returns none if the node still has a free
  * address, or may not receive space.
  */
-function availableTo(node: Machine, name: string, excluded: readonly Cidr[]): readonly string[] {
+function grantableBlocks(
+  node: Machine,
+  name: string,
+  excluded: readonly Cidr[],
+): readonly string[] {
   const { cluster, state, member, run } = node;
   const pool = state?.pools.get(name);
   if (state === undefined || pool === undefined || !isHealthy(node)) return [];
-  if (isOutside(node, name)) return [];
+  if (isOutsideZone(node, name)) return [];
   if (hasNoGuardians(cluster, member) || state.fences?.get(name) !== undefined) return [];
   if (pool.quota !== undefined || state.said.quota !== undefined) return [];
   if (run.stock?.(name, excluded, cluster.nowMs).some(({ free }) => free > 0) !== false) return [];
@@ -85,7 +96,10 @@ function availableTo(node: Machine, name: string, excluded: readonly Cidr[]): re
   );
   const isCooling = donors.some((other) => hasCoolingBlock(other, pool, excluded));
   return donors
-    .flatMap((other) => [...reserveOf(other, pool, excluded), ...idleOf(other, pool, excluded)])
+    .flatMap((other) => [
+      ...spareReserve(other, pool, excluded),
+      ...idleBlocks(other, pool, excluded),
+    ])
     .filter(({ prefix }) => !(isCooling && isSticky(state, name, prefix)))
     .map(({ description }) => description);
 }
@@ -107,11 +121,11 @@ export function isHealthy({ cluster, member, state }: Machine): boolean {
   return !hasNoQuorum(cluster, member);
 }
 
-function reserveOf(
+function spareReserve(
   { name, state, cluster }: Machine,
   pool: Pool,
   excluded: readonly Cidr[],
-): readonly Spare[] {
+): readonly SpareSpace[] {
   if (state === undefined) return [];
   const area = usableBlocks(bookPool(pool), excluded.map(prefixOf));
   return ofUse(allowedEstate('requested', state, estateOf(state)).holdings, pool.name, 'reserve')
@@ -120,11 +134,11 @@ function reserveOf(
     .map(({ prefix }) => ({ prefix, description: `${name} has ${prefix} in reserve` }));
 }
 
-function idleOf(
+function idleBlocks(
   { name, state, cluster, run }: Machine,
   pool: Pool,
   excluded: readonly Cidr[],
-): readonly Spare[] {
+): readonly SpareSpace[] {
   if (state === undefined) return [];
   return (run.stock?.(pool.name, excluded, cluster.nowMs) ?? [])
     .filter(({ used, free, cooldownMs }) => used === 0 && free > 0 && cooldownMs === 0)
@@ -133,25 +147,25 @@ function idleOf(
     .map(({ prefix }) => ({ prefix, description: `${name} has ${prefix} open and unused` }));
 }
 
-function falselyFull(
+function checkFullPoolReports(
   { cluster, name }: Machine,
   state: NodeState,
   checkedShortages: WeakSet<object>,
 ): string | undefined {
   if (cluster.liars.size > 0) return undefined;
-  for (const { pool: named, excluded, shortage } of state.searches?.values() ?? []) {
-    const pool = state.pools.get(named);
+  for (const { pool: poolName, excluded, shortage } of state.searches?.values() ?? []) {
+    const pool = state.pools.get(poolName);
     if (shortage?.kind !== 'full' || checkedShortages.has(shortage) || pool === undefined) continue;
     checkedShortages.add(shortage);
     const other = cluster.nodes
       .filter(isHealthy)
       .find(
         (each) =>
-          reserveOf(each, pool, excluded).length > 0 ||
-          each.run.stock?.(named, excluded, cluster.nowMs).some(({ free }) => free > 0),
+          spareReserve(each, pool, excluded).length > 0 ||
+          each.run.stock?.(poolName, excluded, cluster.nowMs).some(({ free }) => free > 0),
       );
     if (other !== undefined)
-      return `${name} calls ${named} full, and ${other.name} has a free address`;
+      return `${name} calls ${poolName} full, and ${other.name} has a free address`;
   }
   return undefined;
 }

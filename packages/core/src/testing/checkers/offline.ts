@@ -10,7 +10,7 @@ import type { Checker, Machine } from '../contract/index.ts';
 import { wallMsOf } from '../machine/index.ts';
 import { changedHoldings, hasNoQuorum, isNamedInCensus } from '../truth/index.ts';
 import { isMisledByFastClock } from '../truth/internal.ts';
-import { isOutside } from './outsideZone.ts';
+import { isOutsideZone } from './outsideZone.ts';
 import { pinsOnDisk } from './pins.ts';
 
 /**
@@ -28,9 +28,9 @@ export function offlineBlocksRetained(): Checker {
       if (cluster.liars.has(member) || isNamedInCensus(cluster, member)) return undefined;
       const { gone, come } = changedHoldings(before, after);
       const lost = offlineBlocks.find(({ pool, prefix }) => {
-        const isIt = (each: (typeof gone)[number]): boolean =>
+        const isSameOpenBlock = (each: (typeof gone)[number]): boolean =>
           each.use === 'committed' && each.pool === pool && each.prefix === prefix;
-        return gone.some(isIt) && !come.some(isIt);
+        return gone.some(isSameOpenBlock) && !come.some(isSameOpenBlock);
       });
       return (
         lost && `${node?.name} gave up ${lost.prefix}, which its disk marks as an offline block`
@@ -40,9 +40,9 @@ export function offlineBlocksRetained(): Checker {
 }
 
 /** S11: offline blocks that are not pinned expire after half the hold-down, in virtual time and not by the wall clock. */
-export function offlineBounded(): Checker {
+export function offlineBlocksExpire(): Checker {
   /** When the offline blocks expire. The key is the member, because a clone shares the original's confirmation. */
-  const untilMs = new Map<string, number>();
+  const expiryMsByMember = new Map<string, number>();
   const unconfirmed = new Set<Machine>();
   /** The pins as of each agent's last step, which is when it last told the plugin. */
   const pinned = new Map<Machine, readonly number[]>();
@@ -61,15 +61,15 @@ export function offlineBounded(): Checker {
       // Allow extra time if the wall clock is ahead at the confirmation. Correcting that clock later extends the use of
       // the blocks, which is a documented limit.
       const endMs = cluster.nowMs + Math.max(0, wallErrorMs) + state.tuning.forgetRestMs / 2;
-      untilMs.set(member, Math.max(endMs, untilMs.get(member) ?? 0));
+      expiryMsByMember.set(member, Math.max(endMs, expiryMsByMember.get(member) ?? 0));
       return undefined;
     },
     claimed(node, address) {
       const { cluster, member, name } = node;
-      const lateMs = cluster.nowMs - (untilMs.get(member) ?? 0);
-      if (!unconfirmed.has(node) || lateMs <= 1) return undefined;
+      const overdueMs = cluster.nowMs - (expiryMsByMember.get(member) ?? 0);
+      if (!unconfirmed.has(node) || overdueMs <= 1) return undefined;
       if (pinned.get(node)?.includes(address >> 8)) return undefined;
-      return `${name} allocates ${cluster.space.textOf(address)} ${Math.round(lateMs)} ms after its offline blocks expired`;
+      return `${name} allocates ${cluster.space.textOf(address)} ${Math.round(overdueMs)} ms after its offline blocks expired`;
     },
   };
 }
@@ -80,7 +80,7 @@ export function offlineBounded(): Checker {
 const maxTicks = 30;
 
 /** Checks starts on an empty run directory, and each node's offline blocks at the end of the run. */
-export function offlineServed(): Checker {
+export function offlineBlocksServed(): Checker {
   const ticks = new Map<Machine, number>();
   return {
     invariant: 'L7',
@@ -96,7 +96,7 @@ export function offlineServed(): Checker {
       // write.
       ticks.set(node, node.disk.isFull ? 0 : count + 1);
       if (count < maxTicks - 1) return undefined;
-      if (!isEntitled(node, state)) {
+      if (!mayOpenOfflineBlocks(node, state)) {
         // A node that becomes entitled later, as when its clock is set, needs one tick to publish the blocks.
         ticks.set(node, node.disk.isFull ? 0 : maxTicks - 1);
         return undefined;
@@ -105,7 +105,7 @@ export function offlineServed(): Checker {
       return `${node.name} is cut off after a reboot, and does not open its offline blocks`;
     },
     settled({ nodes }) {
-      return nodes.map(lackOf).find((lack) => lack !== undefined);
+      return nodes.map(checkOfflineBlocks).find((problem) => problem !== undefined);
     },
   };
 }
@@ -113,7 +113,7 @@ export function offlineServed(): Checker {
 /**
  * True if the node may open its offline blocks: its disk has pins or a valid confirmation, and nothing else forbids allocation.
  */
-export function isEntitled(node: Machine, state: NodeState): boolean {
+export function mayOpenOfflineBlocks(node: Machine, state: NodeState): boolean {
   const { blocks = [], pinned = [], confirmedAtMs, seenAtMs = 0, start } = node.disk.offline ?? {};
   if (state.booted || state.quarantined || state.isLeaving || state.register.doubt) return false;
   if (node.disk.isCopied || node.disk.clones?.isUnconfirmed) return false;
@@ -122,12 +122,12 @@ export function isEntitled(node: Machine, state: NodeState): boolean {
   if (state.offline?.count === 0 || blocks.length === 0) return false;
   if (blocks.some(({ pool, prefix }) => node.cluster.isTainted(pool, prefix))) return false;
   const opened = pinned.length > 0 ? pinned : blocks;
-  if (opened.every(({ pool }) => isOutside(node, pool))) return false;
+  if (opened.every(({ pool }) => isOutsideZone(node, pool))) return false;
   if (state.offline?.pins && pinned.length > 0) return true;
   if (confirmedAtMs === undefined || (node.wallErrorMs ?? 0) < 0) return false;
   const wallMs = wallMsOf(node);
-  const isInTime = wallMs >= seenAtMs && wallMs < confirmedAtMs + state.tuning.forgetRestMs / 2;
-  if (!isInTime || start !== node.disk.register.estate.bootNonce) return false;
+  const isUnexpired = wallMs >= seenAtMs && wallMs < confirmedAtMs + state.tuning.forgetRestMs / 2;
+  if (!isUnexpired || start !== node.disk.register.estate.bootNonce) return false;
   const { atMs = 0, gainMs = 0 } = node.lastStart ?? {};
   const startMs = wallMs - (node.cluster.nowMs - atMs);
   return !isMisledByFastClock(node, startMs, (node.clockGainMs?.() ?? 0) - gainMs);
@@ -137,7 +137,7 @@ export function isEntitled(node: Machine, state: NodeState): boolean {
  * Checks that a healthy node has a recent confirmation and the configured number of offline blocks. Fewer are allowed
  * only if it has no reserve to open.
  */
-function lackOf(node: Machine): string | undefined {
+function checkOfflineBlocks(node: Machine): string | undefined {
   const { cluster, state, name, member, disk, offlineBlocks = 0 } = node;
   if (state?.offline === undefined || !state.booted || state.quarantined) return undefined;
   if (state.isLeaving || state.register.doubt || cluster.liars.has(member)) return undefined;
@@ -148,14 +148,14 @@ function lackOf(node: Machine): string | undefined {
   for (const pool of state.pools.keys()) {
     const count = blocks.filter((block) => block.pool === pool && !isStatic(state, block)).length;
     const configured = state.offline.isFitted ? offlineCount(state, pool) : offlineBlocks;
-    const wanted = isOutside(node, pool) || state.pools.get(pool)?.durable ? 0 : configured;
-    const what = `${name} has ${count} offline blocks of ${pool}, and wants ${wanted}`;
-    if (count > wanted) return what;
+    const wanted = isOutsideZone(node, pool) || state.pools.get(pool)?.durable ? 0 : configured;
+    const violation = `${name} has ${count} offline blocks of ${pool}, and wants ${wanted}`;
+    if (count > wanted) return violation;
     const isOutOfReserve = cluster.nodes.some((each) => each.state?.scarceUntilMs.has(pool));
     if (count === wanted || isOutOfReserve || state.fences?.get(pool)?.fenced.length) continue;
     const reserve = ofUse(holdings, pool, 'reserve');
     if (reserve.some(({ prefix }) => !cluster.isTainted(pool, prefix)))
-      return hasNoQuorum(cluster, member) ? undefined : what;
+      return hasNoQuorum(cluster, member) ? undefined : violation;
   }
   return undefined;
 }

@@ -3,7 +3,7 @@ import { internalState } from '../../cluster/state/index.ts';
 import type { Machine } from '../contract/index.ts';
 
 /** True if the running node knows that the pool does not serve its zone. */
-export function isOutside({ state }: Machine, pool: string): boolean {
+export function isOutsideZone({ state }: Machine, pool: string): boolean {
   if (state === undefined) return false;
   return state.pools.get(pool)?.zone?.includes(internalState(state).startZone) === false;
 }

@@ -21,78 +21,85 @@ type Owner = Pick<Machine, 'cluster' | 'member'>;
  */
 class OwnerCounts {
   private readonly counts: number[] = [];
-  private readonly touched = new Set<number>();
-  private readonly inbox = new Map<string, Map<string, number>>();
+  private readonly changedBlocks = new Set<number>();
+  private readonly acceptedCounters = new Map<string, Map<string, number>>();
   /**
    * The pairs of recipient and donor whose grant counter the recipient has replaced with its floor. The grants up to
    * the dropped counter still count as accepted.
    */
-  private readonly behindFloor = new Set<string>();
+  private readonly droppedCounterPairs = new Set<string>();
   /** Unaccepted grants that a Byzantine member removed from its outbox in this write. */
-  private readonly dropped: OutboxEntry['record'][] = [];
+  private readonly droppedGrants: OutboxEntry['record'][] = [];
   /**
    * The holdings that this write dropped because their record was overturned. Their blocks may be left without an
    * owner, including any space that was coalesced into that record.
    */
-  private readonly fallen: Holding[] = [];
+  private readonly overturnedHoldings: Holding[] = [];
   /** Grants that were in flight to force-forgotten members. */
   private readonly grantsToBarred: OutboxEntry[] = [];
 
   /** Applies a register change. Returns a violation if a block no longer has exactly one owner. */
-  changed(node: Machine, before: Estate | undefined, after: Estate): string | undefined {
-    const { gone, come } = changedHoldings(before, after);
-    for (const { pool, prefix } of gone) this.change(node, pool, prefix, -1);
-    for (const { pool, prefix } of come) this.change(node, pool, prefix, 1);
-    this.fallen.push(...gone.filter(fellAt(node)));
-    this.accepted(node, before, after);
+  applyChange(node: Machine, before: Estate | undefined, after: Estate): string | undefined {
+    const { gone, come: added } = changedHoldings(before, after);
+    for (const { pool, prefix } of gone) this.adjustCounts(node, pool, prefix, -1);
+    for (const { pool, prefix } of added) this.adjustCounts(node, pool, prefix, 1);
+    this.overturnedHoldings.push(...gone.filter(isOverturnedOn(node)));
+    this.applyAcceptedGrants(node, before, after);
     const { givenUp } = node.cluster;
     const isCensus = givenUp.isCensus(before, after);
-    const left = givenUp.leftTo(before, after);
-    this.grantsToBarred.push(...left.filter((entry) => this.isWaiting(node.member, entry)));
+    const barredGrants = givenUp.leftTo(before, after);
+    this.grantsToBarred.push(
+      ...barredGrants.filter((entry) => this.isUnaccepted(node.member, entry)),
+    );
     for (const entry of newEntries(after, before)) {
-      if (!left.includes(entry)) this.changeGrant(node, entry, -1);
+      if (!barredGrants.includes(entry)) this.changeGrant(node, entry, -1);
     }
     for (const entry of newEntries(before, after)) this.changeGrant(node, entry, 1);
-    this.takeOver(node, come, isCensus || isRevived(before, after));
-    return this.verdict(node.cluster);
+    this.discountForgotten(node, added, isCensus || isUnsealed(before, after));
+    return this.checkCounts(node.cluster);
   }
 
-  private change({ cluster, member }: Owner, pool: string, prefix: string, by: number): void {
+  private adjustCounts(
+    { cluster, member }: Owner,
+    pool: string,
+    prefix: string,
+    delta: number,
+  ): void {
     const { from, to } = cluster.space.range(pool, prefix);
     for (let block = from; block < to; block += 1) {
       if (cluster.givenUp.has(member, block)) continue;
-      this.counts[block] = (this.counts[block] ?? 0) + by;
-      this.touched.add(block);
+      this.counts[block] = (this.counts[block] ?? 0) + delta;
+      this.changedBlocks.add(block);
     }
   }
 
-  private changeGrant(node: Machine, { to, counter, record }: OutboxEntry, by: number): void {
-    if ((this.inbox.get(to)?.get(node.member) ?? 0) >= counter) {
+  private changeGrant(node: Machine, { to, counter, record }: OutboxEntry, delta: number): void {
+    if ((this.acceptedCounters.get(to)?.get(node.member) ?? 0) >= counter) {
       // Exempt these blocks if the donor is Byzantine. The recipient accepted a forged grant under this counter and
       // will skip the real one, which harms only the donor.
-      if (by > 0 && node.cluster.liars.has(node.member)) taint(node.cluster, record.body);
+      if (delta > 0 && node.cluster.liars.has(node.member)) markTainted(node.cluster, record.body);
       return;
     }
     // Do not subtract a removed grant if a census took its blocks, because they were subtracted then. If the donor
     // wrongly takes that grant back, its blocks have two owners, and the checker reports that.
-    if (by < 0 && node.cluster.givenUp.hasAll(to, record.body)) return;
-    this.change(node, record.body.pool, record.body.prefix, by);
+    if (delta < 0 && node.cluster.givenUp.hasAll(to, record.body)) return;
+    this.adjustCounts(node, record.body.pool, record.body.prefix, delta);
     // A Byzantine donor can lose space by granting the same addresses twice. If one recipient grants them back, the
     // donor drops both grants from its outbox, although the other was never accepted. Record the dropped grant, so that
     // its ownerless blocks are not reported as a violation.
-    if (by < 0 && node.cluster.liars.has(node.member)) this.dropped.push(record);
+    if (delta < 0 && node.cluster.liars.has(node.member)) this.droppedGrants.push(record);
   }
 
-  private accepted(node: Machine, before: Estate | undefined, after: Estate): void {
+  private applyAcceptedGrants(node: Machine, before: Estate | undefined, after: Estate): void {
     if (before?.in === after.in) return;
-    const known = this.inbox.get(node.member) ?? new Map<string, number>();
-    this.inbox.set(node.member, known);
-    for (const from of new Set([...known.keys(), ...Object.keys(after.in)])) {
+    const counters = this.acceptedCounters.get(node.member) ?? new Map<string, number>();
+    this.acceptedCounters.set(node.member, counters);
+    for (const from of new Set([...counters.keys(), ...Object.keys(after.in)])) {
       const pair = `${node.member} ${from}`;
-      if (isCounterDropped(before, after, from)) this.behindFloor.add(pair);
-      if (after.in[from] === undefined && this.behindFloor.has(pair)) continue;
+      if (isCounterDropped(before, after, from)) this.droppedCounterPairs.add(pair);
+      if (after.in[from] === undefined && this.droppedCounterPairs.has(pair)) continue;
       const counter = after.in[from] ?? 0;
-      const last = known.get(from) ?? 0;
+      const last = counters.get(from) ?? 0;
       if (counter === last) continue;
       for (const donorEstate of node.cluster.registers.of(from)) {
         for (const entry of donorEstate.outbox) {
@@ -105,46 +112,48 @@ class OwnerCounts {
             continue;
           // Exempt the blocks of a Byzantine donor. A forged grant may have used this counter, and then the real one is
           // never accepted.
-          if (node.cluster.liars.has(from)) taint(node.cluster, entry.record.body);
+          if (node.cluster.liars.has(from)) markTainted(node.cluster, entry.record.body);
           const { pool, prefix } = entry.record.body;
           // A register that a census restored may have lost accepted grants, which become deliverable again.
-          const by = counter > last ? -1 : 1;
-          this.change({ cluster: node.cluster, member: from }, pool, prefix, by);
+          const delta = counter > last ? -1 : 1;
+          this.adjustCounts({ cluster: node.cluster, member: from }, pool, prefix, delta);
         }
       }
-      known.set(from, counter);
+      counters.set(from, counter);
     }
   }
 
-  private isWaiting(from: string, { to, counter }: OutboxEntry): boolean {
-    return (this.inbox.get(to)?.get(from) ?? 0) < counter;
+  private isUnaccepted(from: string, { to, counter }: OutboxEntry): boolean {
+    return (this.acceptedCounters.get(to)?.get(from) ?? 0) < counter;
   }
 
   /**
-   * Stops counting force-forgotten members as owners of `come`, the holdings that another register has gained. Outside
+   * Stops counting force-forgotten members as owners of `added`, the holdings that another register has gained. Outside
    * a census, this applies only to members whose machines are off.
    */
-  private takeOver(
+  private discountForgotten(
     { cluster, member: heir }: Machine,
-    come: readonly Holding[],
+    added: readonly Holding[],
     isCensus: boolean,
   ): void {
     const { givenUp, registers } = cluster;
     if (givenUp.members.size === 0) return;
-    const taken = new Set(givenUp.blocksOf(come).filter((block) => (this.counts[block] ?? 0) > 1));
-    for (const member of taken.size > 0 ? givenUp.members : []) {
+    const doublyOwned = new Set(
+      givenUp.blocksOf(added).filter((block) => (this.counts[block] ?? 0) > 1),
+    );
+    for (const member of doublyOwned.size > 0 ? givenUp.members : []) {
       // Skip the heir. It is listed as force-forgotten if an earlier attempt to force-forget it failed.
       if (member === heir) continue;
       if (!isCensus && !isWrittenOff(cluster, member)) continue;
       for (const { holdings, outbox } of registers.of(member)) {
-        const waiting = outbox.filter((entry) => this.isWaiting(member, entry));
-        const theirs = this.grantsToBarred.filter(({ to }) => to === member);
+        const waiting = outbox.filter((entry) => this.isUnaccepted(member, entry));
+        const incomingGrants = this.grantsToBarred.filter(({ to }) => to === member);
         const stranded = undeliverableGrants(cluster, member).flatMap(([donor, entry]) =>
-          this.isWaiting(donor, entry) ? [entry] : [],
+          this.isUnaccepted(donor, entry) ? [entry] : [],
         );
-        const pieces = [...holdings, ...[...waiting, ...theirs, ...stranded].map(bodyOf)];
+        const pieces = [...holdings, ...[...waiting, ...incomingGrants, ...stranded].map(bodyOf)];
         for (const block of givenUp.blocksOf(pieces)) {
-          if (!taken.has(block) || givenUp.has(member, block)) continue;
+          if (!doublyOwned.has(block) || givenUp.has(member, block)) continue;
           givenUp.take(member, block);
           this.counts[block] = (this.counts[block] ?? 0) - 1;
         }
@@ -152,30 +161,30 @@ class OwnerCounts {
     }
   }
 
-  private verdict(cluster: World): string | undefined {
+  private checkCounts(cluster: World): string | undefined {
     // Skip the check during setup, when the founders' estates are added one by one and some blocks have no owner yet.
     if (cluster.steps === 0) return undefined;
     for (const body of [
-      ...this.dropped.splice(0).map((record) => record.body),
-      ...this.fallen.splice(0),
+      ...this.droppedGrants.splice(0).map((record) => record.body),
+      ...this.overturnedHoldings.splice(0),
     ])
-      taint(cluster, body, (block) => this.counts[block] === 0);
-    for (const block of this.touched) {
+      markTainted(cluster, body, (block) => this.counts[block] === 0);
+    for (const block of this.changedBlocks) {
       if (this.counts[block] === 1 || cluster.tainted.has(block)) continue;
-      this.touched.clear();
-      return `${cluster.space.prefixOf(block)} has ${this.counts[block]} owners and deliverable grants: ${holdersOf(cluster, block)}`;
+      this.changedBlocks.clear();
+      return `${cluster.space.prefixOf(block)} has ${this.counts[block]} owners and deliverable grants: ${describeHolders(cluster, block)}`;
     }
-    this.touched.clear();
+    this.changedBlocks.clear();
     return undefined;
   }
 }
 
 /** True if a census gives a sealed register back to its owner, because every member that knew of the seal is force-forgotten. */
-function isRevived(before: Estate | undefined, after: Estate): boolean {
+function isUnsealed(before: Estate | undefined, after: Estate): boolean {
   return before?.sealed === true && after.sealed !== true;
 }
 
-function fellAt({ replica }: Machine): (holding: Holding) => boolean {
+function isOverturnedOn({ replica }: Machine): (holding: Holding) => boolean {
   return ({ record }) => replica?.view.status(record) === 'fallen';
 }
 
@@ -183,7 +192,7 @@ function bodyOf({ record }: OutboxEntry): RecordBody {
   return record.body;
 }
 
-function taint(
+function markTainted(
   { space, tainted }: World,
   { pool, prefix }: Pick<Holding, 'pool' | 'prefix'>,
   isLost: (block: number) => boolean = () => true,
@@ -192,7 +201,7 @@ function taint(
   for (let block = from; block < to; block += 1) if (isLost(block)) tainted.add(block);
 }
 
-function holdersOf(cluster: World, block: number): string {
+function describeHolders(cluster: World, block: number): string {
   const holders: string[] = [];
   for (const { member, holdings, outbox } of cluster.registers.all()) {
     for (const { pool, prefix, use } of holdings) {
@@ -214,7 +223,7 @@ export function ownedOnce(): Checker {
   return {
     invariant: 'S3',
     says: 'for every address, owners plus deliverable grants are exactly one',
-    register: (node, before, after) => counts.changed(node, before, after),
+    register: (node, before, after) => counts.applyChange(node, before, after),
   };
 }
 
@@ -229,7 +238,7 @@ export function undeliverableGrants(
 ): readonly (readonly [donor: string, entry: OutboxEntry])[] {
   const toRetired = grantsToRetired(cluster, member);
   if (toRetired.length > 0) return toRetired;
-  const isKnown = ({ record }: OutboxEntry): boolean =>
+  const isPublished = ({ record }: OutboxEntry): boolean =>
     cluster.nodes.some(
       ({ replica }) =>
         replica?.registers.isOverridden(member) === true &&
@@ -239,7 +248,7 @@ export function undeliverableGrants(
     .all()
     .flatMap(({ member: donor, outbox }) =>
       outbox
-        .filter((each) => each.to === member && isKnown(each))
+        .filter((each) => each.to === member && isPublished(each))
         .map((each) => [donor, each] as const),
     );
 }

@@ -2,7 +2,7 @@
 import type { Input } from '../../cluster/contract/index.ts';
 import type { Checker, Machine } from '../contract/index.ts';
 import { changedHoldings } from '../truth/index.ts';
-import { NowCommands } from './nowCommands.ts';
+import { ForgetNowCommands } from './nowCommands.ts';
 
 /** The numbers of the blocks that a machine's disk pins. */
 export function pinsOnDisk({ cluster, disk }: Machine): readonly number[] {
@@ -12,17 +12,17 @@ export function pinsOnDisk({ cluster, disk }: Machine): readonly number[] {
 }
 
 /** Tracks which pins bind the cluster. It reads disks and operators' commands, and no statement. */
-export class PinsInForce {
-  private readonly ended = new NowCommands();
+export class ActivePins {
+  private readonly forgetNowCommands = new ForgetNowCommands();
 
   stepped(node: Machine, input: Input): void {
-    this.ended.stepped(node, input);
+    this.forgetNowCommands.stepped(node, input);
   }
 
   /** A member that runs on two machines has none, because either may end the pins of the other. */
-  of(node: Machine): readonly number[] {
+  pinnedBlocks(node: Machine): readonly number[] {
     const { cluster, member, disk } = node;
-    if (disk.offline?.pinned === undefined || this.ended.has(member)) return [];
+    if (disk.offline?.pinned === undefined || this.forgetNowCommands.has(member)) return [];
     return cluster.nodesOf(member).length > 1 || cluster.liars.has(member) ? [] : pinsOnDisk(node);
   }
 }
@@ -49,24 +49,25 @@ export function onlyPinsOpened(): Checker {
 
 /** Checks each change of a register against the pins on the disks of all other members, dead or alive. */
 export function pinsRespected(): Checker {
-  const pins = new PinsInForce();
+  const pins = new ActivePins();
   return {
     invariant: 'S24',
     says: 'no other member gets a pinned block out of its hold-down',
     stepped: (node, input) => void pins.stepped(node, input),
     register({ cluster, member, name }, before, after) {
-      const pinners = cluster.nodes.filter(
-        (each) => each.member !== member && pins.of(each).length > 0,
+      const pinningNodes = cluster.nodes.filter(
+        (each) => each.member !== member && pins.pinnedBlocks(each).length > 0,
       );
-      if (pinners.length === 0 || before === undefined || cluster.liars.has(member))
+      if (pinningNodes.length === 0 || before === undefined || cluster.liars.has(member))
         return undefined;
       for (const { use, pool, prefix } of changedHoldings(before, after).come) {
         if (use !== 'reserve' && use !== 'committed') continue;
         const { from, to } = cluster.space.range(pool, prefix);
-        const isHit = (block: number): boolean =>
+        const isInHolding = (block: number): boolean =>
           block >= from && block < to && !cluster.tainted.has(block);
-        const pinner = pinners.find((each) => pins.of(each).some(isHit));
-        if (pinner) return `${name} may use ${prefix}, in which ${pinner.name} pins a block`;
+        const pinningNode = pinningNodes.find((each) => pins.pinnedBlocks(each).some(isInHolding));
+        if (pinningNode)
+          return `${name} may use ${prefix}, in which ${pinningNode.name} pins a block`;
       }
       return undefined;
     },

@@ -11,7 +11,7 @@ import { isSecondPod } from './handedOver.ts';
  * Checks that no container gets an address that its pool excludes (S9). While the agent is down, plugins use the
  * exclusions that it last knew.
  */
-export function notExcluded(): Checker {
+export function noExcludedAllocation(): Checker {
   return {
     invariant: 'S9',
     says: 'no node gives an address newly that it knows to be excluded',
@@ -43,17 +43,18 @@ export function withinRanges(): Checker {
       if (pool === undefined || (pool.range ?? pool.static ?? pool.disabled) === undefined)
         return undefined;
       const text = node.cluster.space.textOf(address);
-      const isIn = (items: readonly string[] = []): boolean =>
+      const isInSpans = (items: readonly string[] = []): boolean =>
         inSpans(
           items.map((item) => must(parseSpan(item))),
           must(parseAddress(text)),
         );
-      const known = `${node.name} allocates ${text}, although it knows that`;
-      if (pool.disabled === true) return `${known} ${pool.name} is disabled`;
-      if (isIn(pool.static) && node.containers.isRequested?.(address)) return undefined;
-      if (isIn(pool.static)) return `${known} it is in the static area of ${pool.name}`;
-      if (pool.range === undefined || isIn(pool.range)) return undefined;
-      return `${known} ${pool.name} has only ${pool.range.join(', ')}`;
+      const messagePrefix = `${node.name} allocates ${text}, although it knows that`;
+      if (pool.disabled === true) return `${messagePrefix} ${pool.name} is disabled`;
+      if (isInSpans(pool.static) && node.containers.isRequested?.(address)) return undefined;
+      if (isInSpans(pool.static))
+        return `${messagePrefix} it is in the static area of ${pool.name}`;
+      if (pool.range === undefined || isInSpans(pool.range)) return undefined;
+      return `${messagePrefix} ${pool.name} has only ${pool.range.join(', ')}`;
     },
   };
 }
@@ -67,8 +68,8 @@ export function knownPool(
   address: number,
 ): Pool | undefined {
   const pools = replica?.pools.current;
-  const first = pools?.get(space.poolOf(address >> 8));
-  if (first !== undefined || pools === undefined) return first;
+  const initialPool = pools?.get(space.poolOf(address >> 8));
+  if (initialPool !== undefined || pools === undefined) return initialPool;
   const block = prefixOf(space.prefixOf(address >> 8));
   return [...pools.values()].find(({ prefix }) => covers(prefixOf(prefix), block));
 }

@@ -12,7 +12,7 @@ const maxQuietWrites = 4;
  * - tell all peers if it is in contact with a removed member whose register it guarded;
  * - repeat an unserved request for space to all members, after the longest backoff.
  */
-export function quiet(): Checker {
+export function idleTrafficBounded(): Checker {
   let writes = 0;
   return {
     invariant: 'L4',
@@ -25,24 +25,26 @@ export function quiet(): Checker {
       return `${writes} writes in an idle cluster: a loop does not terminate`;
     },
     settled(cluster) {
-      const { quiet: since, links, nodes, steps, nowMs } = cluster;
-      if (since === undefined) return undefined;
+      const { quiet: baseline, links, nodes, steps, nowMs } = cluster;
+      if (baseline === undefined) return undefined;
       if (writes > maxQuietWrites * nodes.length && isForcedToRevote(cluster))
         return void cluster.excuse('L4', 'a Byzantine member keeps opening rounds of a checkpoint');
-      const lastedMs = nowMs - since.sinceMs;
+      const durationMs = nowMs - baseline.sinceMs;
       let maxMessages = 16 * nodes.length;
       for (const node of nodes) {
         maxMessages +=
-          idleOf(node, lastedMs) + ofDisputes(node, lastedMs) + ofWaits(node, lastedMs);
+          idleMessageBudget(node, durationMs) +
+          disputeMessageBudget(node, durationMs) +
+          retryMessageBudget(node, durationMs);
       }
-      const sent = links.sent - since.sent;
+      const sent = links.sent - baseline.sent;
       if (sent > maxMessages) {
-        return `${sent} messages in ${lastedMs / 1000} idle seconds; the limit is ${Math.ceil(maxMessages)}`;
+        return `${sent} messages in ${durationMs / 1000} idle seconds; the limit is ${Math.ceil(maxMessages)}`;
       }
-      const stepped = steps - since.steps;
-      const maxSteps = 3 * maxMessages + nodes.length * (lastedMs / 1_000);
-      if (stepped <= maxSteps) return undefined;
-      return `${stepped} steps in ${lastedMs / 1000} idle seconds; the limit is ${Math.ceil(maxSteps)}`;
+      const stepCount = steps - baseline.steps;
+      const maxSteps = 3 * maxMessages + nodes.length * (durationMs / 1_000);
+      if (stepCount <= maxSteps) return undefined;
+      return `${stepCount} steps in ${durationMs / 1000} idle seconds; the limit is ${Math.ceil(maxSteps)}`;
     },
   };
 }
@@ -53,40 +55,45 @@ export function quiet(): Checker {
 function isForcedToRevote({ checkpoints, nodes }: World): boolean {
   return nodes.some(({ member, replica }) => {
     if (checkpoints?.liars.has(member) !== true) return false;
-    const voted = replica?.proposals?.latestOf(member);
-    return voted?.votes.size === 1 && (replica?.proposals?.roundOf(member) ?? 0) > voted.round;
+    const latestProposal = replica?.proposals?.latestOf(member);
+    return (
+      latestProposal?.votes.size === 1 &&
+      (replica?.proposals?.roundOf(member) ?? 0) > latestProposal.round
+    );
   });
 }
 
-/** The most messages that one idle node sends in `lastedMs`. */
-function idleOf({ state, replica, cluster }: Machine, lastedMs: number): number {
+/** The most messages that one idle node sends in `durationMs`. */
+function idleMessageBudget({ state, replica, cluster }: Machine, durationMs: number): number {
   if (state === undefined) return 0;
   const { nodes } = cluster;
-  let maxMessages = (lastedMs / (state.tuning.syncMs * 0.75)) * 4;
+  let maxMessages = (durationMs / (state.tuning.syncMs * 0.75)) * 4;
   const guardians = state.register.proposing?.proposer.set.members.length ?? 0;
-  const beats = Math.ceil(lastedMs / (state.tuning.heartbeatMs * 0.9));
-  maxMessages += guardians * (beats + 2 * maxQuietWrites);
+  const heartbeats = Math.ceil(durationMs / (state.tuning.heartbeatMs * 0.9));
+  maxMessages += guardians * (heartbeats + 2 * maxQuietWrites);
   // An heir sends a hold-down report with each heartbeat. Allow for those even if its hold-down has ended by now.
   const isHeir = Object.keys(state.register.value.estate.in).some((from) =>
     replica?.registers.isGone(from),
   );
-  if (isHeir || state.rests.size > 0) maxMessages += guardians * beats;
+  if (isHeir || state.rests.size > 0) maxMessages += guardians * heartbeats;
   const connected = [...state.peers].flatMap(([peer, each]) => (each.connected ? [peer] : []));
   const connectedDeparted = connected.filter(
     (peer) => state.keptEpochs.has(peer) && replica?.registers.isGone(peer),
   );
-  maxMessages += connectedDeparted.length * connected.length * (beats + 1);
-  const rounds = lastedMs / (state.tuning.roundPauseMaxMs * 0.75);
+  maxMessages += connectedDeparted.length * connected.length * (heartbeats + 1);
+  const rounds = durationMs / (state.tuning.roundPauseMaxMs * 0.75);
   for (const { answers, pausesAll } of state.demands.values()) {
     if (answers.size > 0) maxMessages += rounds * 2 * (pausesAll ? nodes.length - 1 : 3);
   }
-  const resends = lastedMs / (state.tuning.resendMaxMs * 0.75);
-  const waiting = state.register.value.estate.outbox.filter(({ to }) => isDeaf(cluster, to));
+  const resends = durationMs / (state.tuning.resendMaxMs * 0.75);
+  const waiting = state.register.value.estate.outbox.filter(({ to }) =>
+    acceptsNoGrants(cluster, to),
+  );
   return maxMessages + waiting.length * resends * 2;
 }
 
 /** True for a running member that accepts no grants, because it is quarantined or sealed. Donors keep resending. */
-function isDeaf(cluster: World, member: string): boolean {
+function acceptsNoGrants(cluster: World, member: string): boolean {
   const isEnded = isSealed(cluster, member);
   return cluster
     .nodesOf(member)
@@ -98,21 +105,21 @@ function isDeaf(cluster: World, member: string): boolean {
  * its recipient at each heartbeat. A donor rereads its register whenever a requester reports a grant that it does not
  * know.
  */
-function ofDisputes({ state, member, cluster }: Machine, lastedMs: number): number {
+function disputeMessageBudget({ state, member, cluster }: Machine, durationMs: number): number {
   if (state === undefined || cluster.equivocations.length === 0) return 0;
   const { heartbeatMs, registerMaxMs, roundPauseMaxMs } = state.tuning;
-  const { in: taken } = state.register.value.estate;
+  const { in: acceptedCounters } = state.register.value.estate;
   const isRequesting = [...state.demands.values()].some(({ answers }) => answers.size > 0);
-  const rounds = isRequesting ? lastedMs / (roundPauseMaxMs * 0.75) : 0;
-  const retries = lastedMs / (registerMaxMs * 0.5);
+  const rounds = isRequesting ? durationMs / (roundPauseMaxMs * 0.75) : 0;
+  const retries = durationMs / (registerMaxMs * 0.5);
   let maxMessages = 0;
   for (const other of cluster.registers.all()) {
     const guardians = other.guardians.members.length;
     const isWaiting = other.outbox.some(
       ({ to, record: { body } }) => to === member && cluster.isTainted(body.pool, body.prefix),
     );
-    if (isWaiting) maxMessages += guardians * (lastedMs / (heartbeatMs * 0.9) + 2 * retries);
-    if ((taken[other.member] ?? 0) > (other.out[member] ?? 0)) {
+    if (isWaiting) maxMessages += guardians * (durationMs / (heartbeatMs * 0.9) + 2 * retries);
+    if ((acceptedCounters[other.member] ?? 0) > (other.out[member] ?? 0)) {
       maxMessages += rounds * state.demands.size * 2 * guardians;
     }
   }
@@ -123,25 +130,25 @@ function ofDisputes({ state, member, cluster }: Machine, lastedMs: number): numb
 const roundTripsPerRetry = 3;
 
 /**
- * Returns how many messages this node may send in `lastedMs` for retries that only an operator can end. Owners and
+ * Returns how many messages this node may send in `durationMs` for retries that only an operator can end. Owners and
  * guardians keep reading registers that have no quorum. A recipient reads a quarantined donor's register each time a
  * guardian offers one of that donor's grants.
  */
-function ofWaits({ state, member, cluster }: Machine, lastedMs: number): number {
+function retryMessageBudget({ state, member, cluster }: Machine, durationMs: number): number {
   if (state === undefined) return 0;
   const { heartbeatMs, registerMaxMs } = state.tuning;
   let maxMessages = 0;
   for (const { member: owner, outbox } of cluster.registers.all()) {
     const sets = cluster.registers.setsOf(owner);
     const guardians = Math.max(0, ...sets.map((set) => set.members.length));
-    const keepers = sets.flatMap(({ members }) => members.map((each) => each.member));
+    const guardianIds = sets.flatMap(({ members }) => members.map((each) => each.member));
     const messagesPerRetry = 2 * roundTripsPerRetry * guardians;
-    const isConcerned = owner === member || keepers.includes(member);
-    if (isConcerned && hasNoQuorum(cluster, owner))
-      maxMessages += messagesPerRetry * (lastedMs / (registerMaxMs * 0.5));
-    const isOffered = outbox.some(({ to }) => to === member) && isDeaf(cluster, owner);
+    const isOwnerOrGuardian = owner === member || guardianIds.includes(member);
+    if (isOwnerOrGuardian && hasNoQuorum(cluster, owner))
+      maxMessages += messagesPerRetry * (durationMs / (registerMaxMs * 0.5));
+    const isOffered = outbox.some(({ to }) => to === member) && acceptsNoGrants(cluster, owner);
     if (isOffered)
-      maxMessages += guardians * (1 + messagesPerRetry) * (lastedMs / (heartbeatMs * 0.9));
+      maxMessages += guardians * (1 + messagesPerRetry) * (durationMs / (heartbeatMs * 0.9));
   }
   return maxMessages;
 }
@@ -150,17 +157,17 @@ function ofWaits({ state, member, cluster }: Machine, lastedMs: number): number 
 const maxWritesPerMinute = 600;
 
 /** Counts writes by node and minute. */
-export function noStorm(): Checker {
-  const minutes = new Map<Machine, { minute: number; writes: number }>();
+export function noWriteStorm(): Checker {
+  const writeCounts = new Map<Machine, { minute: number; writes: number }>();
   return {
     invariant: 'L4',
     says: 'no node writes without end',
     stored(node) {
       const minute = Math.floor(node.cluster.nowMs / 60_000);
-      let count = minutes.get(node);
+      let count = writeCounts.get(node);
       if (count?.minute !== minute) {
         count = { minute, writes: 0 };
-        minutes.set(node, count);
+        writeCounts.set(node, count);
       }
       count.writes += 1;
       if (count.writes <= maxWritesPerMinute) return undefined;

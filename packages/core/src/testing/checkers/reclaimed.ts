@@ -12,17 +12,17 @@ import {
 } from '../truth/index.ts';
 
 /** A dead member's reserve must be reclaimed within this many reclaim delays. */
-const delays = 3;
+const maxReclaimDelays = 3;
 
 /** Checks the registers of dead machines at the end, if the cluster has been free of faults for long enough. */
-export function reclaimed(): Checker {
+export function deadSpaceReclaimed(): Checker {
   return {
     invariant: 'L3',
     says: "a dead member's reserve comes back; after forget, all of it",
     settled(cluster) {
       for (const node of cluster.nodes) {
         if (!isLost(cluster, node.member)) continue;
-        const problem = leftWith(cluster, node);
+        const problem = checkSpaceReclaimed(cluster, node);
         if (problem === undefined || hasNoQuorum(cluster, node.member)) continue;
         if (!isKeptByLeavers(cluster, node.member)) return problem;
       }
@@ -31,46 +31,53 @@ export function reclaimed(): Checker {
   };
 }
 
-function leftWith(cluster: World, { member, name }: Machine): string | undefined {
+function checkSpaceReclaimed(cluster: World, { member, name }: Machine): string | undefined {
   // Leave out quarantined nodes, which accept no space and reclaim none for others.
   const living = cluster.nodes.filter(({ state }) => state !== undefined && !state.quarantined);
   const guardians = new Set(
     cluster.registers.setsOf(member).flatMap((set) => set.members.map((each) => each.member)),
   );
   if (!living.some((node) => guardians.has(node.member))) return undefined;
-  const isEnded = living.some((node) => isForgottenBy(node, member));
+  const isForgotten = living.some((node) => isForgottenBy(node, member));
   // Any member can be the heir of a forgotten member. Until the member is forgotten, only its guardians can reclaim its
   // space, since only they notice its silence.
-  const heirs = living.filter((node) => isEnded || guardians.has(node.member));
-  if (heirs.every((node) => takesNothing(cluster, node.member))) return undefined;
+  const heirs = living.filter((node) => isForgotten || guardians.has(node.member));
+  if (heirs.every((node) => cannotAcceptSpace(cluster, node.member))) return undefined;
   const reclaimTimeoutMs = Math.max(
-    ...living.map(({ state }) => delays * (state?.tuning.reclaimMs ?? 0)),
+    ...living.map(({ state }) => maxReclaimDelays * (state?.tuning.reclaimMs ?? 0)),
   );
   const isDue = cluster.nowMs - (cluster.healedAtMs ?? cluster.nowMs) >= reclaimTimeoutMs;
-  if (!isEnded && !isDue) return undefined;
+  if (!isForgotten && !isDue) return undefined;
   for (const { holdings, outbox } of cluster.registers.of(member)) {
-    const left = holdings.find(({ use, pool, prefix }) => {
+    const unreclaimed = holdings.find(({ use, pool, prefix }) => {
       const isInherited = cluster.givenUp.hasAll(member, { pool, prefix });
       if (isInherited || cluster.isTainted(pool, prefix)) return false;
-      return isEnded || use === 'reserve';
+      return isForgotten || use === 'reserve';
     });
-    if (left !== undefined && (isEnded || !hearsTooFew(cluster))) {
-      return `${name} is gone${isEnded ? ' and forgotten' : ''} and still owns ${left.prefix} (${left.use})`;
+    if (unreclaimed !== undefined && (isForgotten || !hearsTooFew(cluster))) {
+      return `${name} is gone${isForgotten ? ' and forgotten' : ''} and still owns ${unreclaimed.prefix} (${unreclaimed.use})`;
     }
-    const onItsWay = outbox.filter(
-      (each) => !isStuck(cluster, outbox, each) && !isLeftBehind(cluster, member, each),
+    const pendingGrants = outbox.filter(
+      (each) => !isStuck(cluster, outbox, each) && !isAcceptedFromRetired(cluster, member, each),
     );
-    const entry = onItsWay.find(({ to }) => living.some((node) => node.member === to));
-    if (entry !== undefined && isDue && !takesNothing(cluster, entry.to)) {
+    const entry = pendingGrants.find(({ to }) => living.some((node) => node.member === to));
+    if (entry !== undefined && isDue && !cannotAcceptSpace(cluster, entry.to)) {
       return `${name} is gone, and its grant of ${entry.record.body.prefix} to ${entry.to} is still pending`;
     }
     // A grant to a forgotten recipient must not stay pending. Any other recipient may still return and accept its
     // grant.
-    const lost = onItsWay.find(({ to }) => living.some((node) => isForgottenBy(node, to)));
+    const grantToForgotten = pendingGrants.find(({ to }) =>
+      living.some((node) => isForgottenBy(node, to)),
+    );
     // Excuse the grant if the recipient's register has no quorum, because only a quorum can tell whether it was
     // accepted.
-    if (isEnded && isDue && lost !== undefined && !hasNoQuorum(cluster, lost.to)) {
-      return `${name} is forgotten, and its grant of ${lost.record.body.prefix} to ${lost.to} is still pending`;
+    if (
+      isForgotten &&
+      isDue &&
+      grantToForgotten !== undefined &&
+      !hasNoQuorum(cluster, grantToForgotten.to)
+    ) {
+      return `${name} is forgotten, and its grant of ${grantToForgotten.record.body.prefix} to ${grantToForgotten.to} is still pending`;
     }
   }
   return undefined;
@@ -79,13 +86,17 @@ function leftWith(cluster: World, { member, name }: Machine): string | undefined
 /**
  * True for an accepted grant of a retired donor. The donor's register is deleted, so the grant never leaves its outbox.
  */
-function isLeftBehind(cluster: World, donor: string, { to, counter }: OutboxEntry): boolean {
+function isAcceptedFromRetired(
+  cluster: World,
+  donor: string,
+  { to, counter }: OutboxEntry,
+): boolean {
   const isAccepted = cluster.registers.of(to).some((each) => (each.in[donor] ?? 0) >= counter);
   return isAccepted && isRetiredIn(cluster, donor);
 }
 
 /** True for a member that cannot accept space until an operator force-forgets others. */
-function takesNothing(cluster: World, member: string): boolean {
+function cannotAcceptSpace(cluster: World, member: string): boolean {
   return hasNoQuorum(cluster, member) || hasNoGuardians(cluster, member);
 }
 
@@ -98,8 +109,10 @@ function isForgottenBy({ replica }: Machine, member: string): boolean {
  * accepted in order, so later ones to the same member are stuck too.
  */
 function isStuck(cluster: World, outbox: readonly OutboxEntry[], entry: OutboxEntry): boolean {
-  const before = outbox.filter(({ to, counter }) => to === entry.to && counter <= entry.counter);
-  return before.some(
+  const grantsUpToEntry = outbox.filter(
+    ({ to, counter }) => to === entry.to && counter <= entry.counter,
+  );
+  return grantsUpToEntry.some(
     ({ record: { body } }) =>
       cluster.isTainted(body.pool, body.prefix) || followsUntold(cluster, body),
   );

@@ -12,8 +12,8 @@ import type { Pool } from '../../pool/types.ts';
 import { quorumOf } from '../../register/quorum.ts';
 import type { Checker, Machine } from '../contract/index.ts';
 import { givesWhatIsThere, hasNoGuardians } from '../truth/index.ts';
-import { blockTimeoutMs, calmMs, gapMs, isHealthy } from './notStarved.ts';
-import { isOutside } from './outsideZone.ts';
+import { blockTimeoutMs, isHealthy, maxRequestGapMs, recoveryGraceMs } from './notStarved.ts';
+import { isOutsideZone } from './outsideZone.ts';
 
 /**
  * Checks, once the faults have ended, that the block of a requested address arrives if it is available. A block that is
@@ -28,17 +28,19 @@ export function requestServed(): Checker {
       if (input.type !== 'wanted' || input.requested === undefined) return undefined;
       const { nowMs, healedAtMs = Number.POSITIVE_INFINITY } = node.cluster;
       const pool = node.state?.pools.get(input.pool);
-      if (nowMs - healedAtMs < calmMs || pool === undefined) return undefined;
+      if (nowMs - healedAtMs < recoveryGraceMs || pool === undefined) return undefined;
       const block = formatPrefix(blockOf(bookPool(pool), prefixOf(input.requested)));
       const key = `${node.name} ${blockKey(pool.name, block)}`;
       const before = waits.get(key);
       waits.delete(key);
-      const where = mayReceive(node, pool, block) ? whereFree(node, pool, block) : undefined;
-      if (where === undefined) return undefined;
-      const sinceMs = before && nowMs - before.lastMs <= gapMs ? before.sinceMs : nowMs;
+      const location = mayReceive(node, pool, block)
+        ? locateFreeBlock(node, pool, block)
+        : undefined;
+      if (location === undefined) return undefined;
+      const sinceMs = before && nowMs - before.lastMs <= maxRequestGapMs ? before.sinceMs : nowMs;
       waits.set(key, { sinceMs, lastMs: nowMs });
       if (nowMs - sinceMs < blockTimeoutMs) return undefined;
-      return `a container on ${node.name} waits without success for ${input.requested}, and ${where}`;
+      return `a container on ${node.name} waits without success for ${input.requested}, and ${location}`;
     },
   };
 }
@@ -49,13 +51,13 @@ function mayReceive(node: Machine, pool: Pool, block: Cidr): boolean {
   if (state.blocks.get(blockKey(pool.name, block))?.phase === 'open') return false;
   if (pool.quota !== undefined || state.said.quota !== undefined) return false;
   const isRestricted = pool.disabled === true || state.fences?.get(pool.name) !== undefined;
-  return !isRestricted && !isOutside(node, pool.name) && !cluster.isTainted(pool.name, block);
+  return !isRestricted && !isOutsideZone(node, pool.name) && !cluster.isTainted(pool.name, block);
 }
 
 /** Describes which node has the block, for a violation message. Undefined if the block could not move to `node`. */
-function whereFree(node: Machine, pool: Pool, block: Cidr): string | undefined {
+function locateFreeBlock(node: Machine, pool: Pool, block: Cidr): string | undefined {
   const { cluster } = node;
-  const useIn = (estate: Estate): string | undefined =>
+  const blockUseIn = (estate: Estate): string | undefined =>
     containing(estate.holdings, pool.name, prefixOf(block))?.use;
   for (const owner of cluster.nodes) {
     const { name, member, state } = owner;
@@ -63,10 +65,10 @@ function whereFree(node: Machine, pool: Pool, block: Cidr): string | undefined {
       // Skip a block that a census took, although the force-forgotten member's register still lists it.
       if (cluster.givenUp.hasAll(member, { pool: pool.name, prefix: block })) continue;
       const [estate] = cluster.registers.of(member);
-      if (estate && useIn(estate) === 'reserve' && hasGuardiansUp(owner))
+      if (estate && blockUseIn(estate) === 'reserve' && hasGuardiansUp(owner))
         return `${name} is down and has it in reserve`;
     } else if (isHealthy(owner) && !givesWhatIsThere(cluster, member, node.member)) {
-      const use = useIn(allowedEstate('requested', state, estateOf(state)));
+      const use = blockUseIn(allowedEstate('requested', state, estateOf(state)));
       if (use === 'reserve') return `${name} has it in reserve`;
       if (use === 'committed' && isIdle(owner, pool, block))
         return `${name} has it open and unused`;

@@ -3,10 +3,10 @@ import type { RecordStatus } from '../../ownership/types.ts';
 import type { Checker, Machine } from '../contract/index.ts';
 import { changedHoldings, isNamedInCensus } from '../truth/index.ts';
 
-interface Accepted {
+interface AcceptedGrant {
   readonly version: number;
   readonly record: string;
-  readonly by: string;
+  readonly recipient: string;
 }
 
 /**
@@ -14,7 +14,7 @@ interface Accepted {
  * looking for two grants of the same version (S2).
  */
 export function risingVersions(): Checker {
-  const highest = new Map<number, Accepted>();
+  const latestGrants = new Map<number, AcceptedGrant>();
   return {
     invariant: 'S2',
     says: 'no two accepted grants over one address at one version',
@@ -25,15 +25,16 @@ export function risingVersions(): Checker {
       for (const { pool, prefix, version, record } of changedHoldings(before, after).come) {
         const { from, to } = cluster.space.range(pool, prefix);
         for (let block = from; block < to; block += 1) {
-          const last = highest.get(block);
+          const last = latestGrants.get(block);
           if (last?.record === record || cluster.tainted.has(block)) continue;
           // Ignore an earlier grant that the members in a census could not know, such as one between force-forgotten
           // members.
-          const isVoid = isCensus && last !== undefined && isUnknown(node, last.by, block);
+          const isVoid =
+            isCensus && last !== undefined && isUnknownToSurvivors(node, last.recipient, block);
           if (last !== undefined && last.version >= version && !isVoid) {
             return `${node.name} accepted ${prefix} at version ${version}, after another grant of it at version ${last.version}`;
           }
-          highest.set(block, { version, record, by: member });
+          latestGrants.set(block, { version, record, recipient: member });
         }
       }
       return undefined;
@@ -59,7 +60,11 @@ export function risingVersions(): Checker {
  * True if survivors may not know that this member accepted the block. Either it was force-forgotten, or it crashed
  * before it learned of the write, never used the block, and a census restored its register to the earlier value.
  */
-function isUnknown({ cluster, replica }: Machine, member: string, block: number): boolean {
+function isUnknownToSurvivors(
+  { cluster, replica }: Machine,
+  member: string,
+  block: number,
+): boolean {
   if (isNamedInCensus(cluster, member)) return true;
   if (replica?.registers.givenBack(member) === undefined) return false;
   const holdings = cluster.registers.of(member).flatMap((estate) => estate.holdings);

@@ -8,13 +8,13 @@ import { ofUse } from '../../estate/index.ts';
 import type { Pool } from '../../pool/types.ts';
 import type { Checker, World } from '../contract/index.ts';
 import { givesWhatIsThere, hasNoGuardians, hasNoQuorum } from '../truth/index.ts';
-import { isOutside } from './outsideZone.ts';
+import { isOutsideZone } from './outsideZone.ts';
 
 /**
  * At the end of a run every node requests a block, and may still be waiting only for a valid reason. Byzantine members
  * are exempt: their counters conflict with those of others, which therefore do not trade with them.
  */
-export function served(): Checker {
+export function spaceRequestsServed(): Checker {
   return {
     invariant: 'L2',
     says: 'a request for space succeeds if any reachable member has reserve',
@@ -25,15 +25,16 @@ export function served(): Checker {
         if (state.isLeaving) continue;
         for (const pool of cluster.poolNames) {
           if (!state.wanted.has(pool) || state.fences?.get(pool)?.state === 'open') continue;
-          if (isOutside(node, pool)) continue;
-          const donor = reserveSomewhere(cluster, pool, state);
+          if (isOutsideZone(node, pool)) continue;
+          const donor = describeAvailableReserve(cluster, pool, state);
           if (donor === undefined || hasNoQuorum(cluster, node.member)) continue;
-          if (hasNoGuardians(cluster, node.member) || hasItsShare(cluster, state, pool)) continue;
+          if (hasNoGuardians(cluster, node.member) || hasReachedQuota(cluster, state, pool))
+            continue;
           if (isLastUnconfirmed(cluster, state)) continue;
           return `${node.name} still waits for a block of ${pool}, and ${donor}`;
         }
       }
-      return unopened(cluster);
+      return checkBlocksOpened(cluster);
     },
   };
 }
@@ -50,7 +51,11 @@ function isLastUnconfirmed(cluster: World, state: NodeState): boolean {
 }
 
 /** True if the node has reached its quota of this pool. */
-function hasItsShare(cluster: World, { member, pools, tuning }: NodeState, name: string): boolean {
+function hasReachedQuota(
+  cluster: World,
+  { member, pools, tuning }: NodeState,
+  name: string,
+): boolean {
   const { prefix, quota = tuning.quota * 100 } = pools.get(name) as Pool;
   const owned = cluster.registers
     .of(member)
@@ -61,7 +66,7 @@ function hasItsShare(cluster: World, { member, pools, tuning }: NodeState, name:
 }
 
 /** Finds a block that is committed in a register but not open in the run directory, so that no node can use it. */
-function unopened(cluster: World): string | undefined {
+function checkBlocksOpened(cluster: World): string | undefined {
   for (const { name, member, state } of cluster.nodes) {
     if (state?.booted !== true || state.quarantined || state.isLeaving) continue;
     if (cluster.liars.has(member) || cluster.nodesOf(member).length > 1) continue;
@@ -74,7 +79,11 @@ function unopened(cluster: World): string | undefined {
   return undefined;
 }
 
-function reserveSomewhere(cluster: World, pool: string, requester: NodeState): string | undefined {
+function describeAvailableReserve(
+  cluster: World,
+  pool: string,
+  requester: NodeState,
+): string | undefined {
   for (const { name, member, state } of cluster.nodes) {
     if (state === undefined || state.quarantined || cluster.liars.has(member)) continue;
     if (state.isLeaving) continue;

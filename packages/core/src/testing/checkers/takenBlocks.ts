@@ -4,100 +4,103 @@ import { isShut } from '../../estate/index.ts';
 import type { Estate, Holding } from '../../estate/types.ts';
 import type { Machine, World } from '../contract/index.ts';
 import { changedHoldings, newEntries } from '../truth/index.ts';
-import { type NowCommand, NowCommands } from './nowCommands.ts';
+import { type ForgetNowCommand, ForgetNowCommands } from './nowCommands.ts';
 
 /** One block that was taken from one member. */
-interface Taken {
+interface ReclaimedBlock {
   readonly member: string;
   readonly block: number;
-  readonly by: 'forget' | 'census';
+  readonly cause: 'forget' | 'census';
   readonly atMs: number;
   /** How many milliseconds clock faults had added to each node's clock when the block was taken. */
-  readonly gains: readonly number[];
+  readonly clockGainsMs: readonly number[];
   /** The members that have had the block in hold-down. */
   readonly heirs: Set<string>;
   isWaived: boolean;
   /** The later commands that end the hold-down, unless they are refused. */
-  readonly waivers: NowCommand[];
+  readonly waivers: ForgetNowCommand[];
 }
 
 /** Tracks the blocks taken from members during one run, and checks their hold-downs. */
-export class TakenBlocks {
-  private all: Taken[] = [];
+export class ReclaimedBlocks {
+  private reclaims: ReclaimedBlock[] = [];
   /** The taken blocks whose hold-down no heir has ended yet. */
-  private readonly held = new Set<Taken>();
-  private readonly waived = new NowCommands();
+  private readonly inHoldDown = new Set<ReclaimedBlock>();
+  private readonly forgetNowCommands = new ForgetNowCommands();
   private readonly holdDownMs = new Map<string, number>();
 
-  of(block: number): readonly Taken[] {
-    return this.all.filter((each) => each.block === block);
+  forBlock(block: number): readonly ReclaimedBlock[] {
+    return this.reclaims.filter((each) => each.block === block);
   }
 
   stepped(node: Machine, input: Input): void {
     const { member, state } = node;
     if (input.type === 'start' && state) this.holdDownMs.set(member, state.tuning.forgetRestMs);
-    for (const command of this.waived.stepped(node, input)) this.waiveLater(node, command);
+    for (const command of this.forgetNowCommands.stepped(node, input))
+      this.addWaiver(node, command);
   }
 
   /** A register changed. Returns a violation if that ends a hold-down early. */
-  changed(node: Machine, before: Estate, after: Estate): string | undefined {
-    if (after.sealed && !before.sealed) this.sealed(node, before, after);
-    if (before.sealed && !after.sealed) this.revived(node);
-    if (this.held.size === 0 && node.cluster.givenUp.members.size === 0) return undefined;
+  onRegisterChange(node: Machine, before: Estate, after: Estate): string | undefined {
+    if (after.sealed && !before.sealed) this.onSealed(node, before, after);
+    if (before.sealed && !after.sealed) this.onUnsealed(node);
+    if (this.inHoldDown.size === 0 && node.cluster.givenUp.members.size === 0) return undefined;
     const { gone, come } = changedHoldings(before, after);
     const inherited = come.filter(({ record }) => !gone.some((old) => old.record === record));
     const from = [...node.cluster.givenUp.members].filter(
       (member) => isShut(before, member) && (after.in[member] ?? 0) > (before.in[member] ?? 0),
     );
-    if (from.length > 0) for (const holding of inherited) this.inherited(node, from, holding);
-    return come.map((holding) => this.arrived(node, holding)).find(Boolean);
+    if (from.length > 0) for (const holding of inherited) this.onInherited(node, from, holding);
+    return come.map((holding) => this.checkNewHolding(node, holding)).find(Boolean);
   }
 
   /** Why the block may be used again. Undefined during its hold-down. */
-  endOf(
+  holdDownEndReason(
     { nodes, nowMs }: World,
-    { isWaived, waivers, atMs, gains, heirs }: Taken,
+    { isWaived, waivers, atMs, clockGainsMs, heirs }: ReclaimedBlock,
   ): string | undefined {
     if (isWaived || waivers.some(({ isRefused }) => !isRefused)) return 'with --now';
-    const lengths = [...this.holdDownMs].flatMap(([member, ms]) =>
+    const holdDownsMs = [...this.holdDownMs].flatMap(([member, ms]) =>
       heirs.size === 0 || heirs.has(member) ? [ms] : [],
     );
-    const leftMs = atMs + Math.min(...lengths) - nowMs;
+    const leftMs = atMs + Math.min(...holdDownsMs) - nowMs;
     if (leftMs <= 0) return 'after the hold-down';
     // Add up the time that the heirs' clocks have gained, because a fast clock shortens a hold-down. With several
     // heirs, include all nodes, because any chain of guardians may have passed on the hold-down's remaining time.
     const gainedMs = nodes
       .filter(({ member }) => heirs.size > 1 || heirs.has(member))
       .reduce(
-        (sum, { index, clockGainMs }) => sum + (clockGainMs?.() ?? 0) - (gains[index] ?? 0),
+        (sum, { index, clockGainMs }) => sum + (clockGainMs?.() ?? 0) - (clockGainsMs[index] ?? 0),
         0,
       );
     return gainedMs >= leftMs ? 'after a hold-down that a fast clock shortened' : undefined;
   }
 
   /** `--now` for a member that has departed ends the hold-down of its blocks, and of its pins with any later heir. */
-  private waiveLater({ cluster, replica }: Machine, command: NowCommand): void {
+  private addWaiver({ cluster, replica }: Machine, command: ForgetNowCommand): void {
     const { member } = command;
     if (!replica?.registers.isGone(member)) return;
     const pinned = (replica.pins?.of(member)?.blocks ?? []).map(
       ({ pool, prefix }) => cluster.space.range(pool, prefix).from,
     );
     // A census of several members lists each block under all of them, but only those that had it need the hold-down.
-    const wasOnlyListed = ({ by, block, member: listed }: Taken): boolean =>
-      by === 'census' && cluster.givenUp.has(member, block) && !cluster.givenUp.has(listed, block);
-    for (const each of this.all)
+    const wasOnlyListed = ({ cause, block, member: listed }: ReclaimedBlock): boolean =>
+      cause === 'census' &&
+      cluster.givenUp.has(member, block) &&
+      !cluster.givenUp.has(listed, block);
+    for (const each of this.reclaims)
       if (each.member === member || wasOnlyListed(each) || pinned.includes(each.block))
         each.waivers.push(command);
   }
 
-  private sealed({ cluster, member }: Machine, before: Estate, after: Estate): void {
+  private onSealed({ cluster, member }: Machine, before: Estate, after: Estate): void {
     const { givenUp, registers } = cluster;
-    const isNow = this.waived.has(member, 'forget');
+    const skipsHoldDown = this.forgetNowCommands.has(member, 'forget');
     const heldDownBlocks = givenUp.blocksOf(
       newEntries(before, after).flatMap(({ rest, record }) => (rest ? [record.body] : [])),
     );
     for (const block of givenUp.blocksOf(before.holdings.filter(({ use }) => use === 'committed')))
-      this.add(cluster, member, block, 'forget', isNow && !heldDownBlocks.includes(block));
+      this.add(cluster, member, block, 'forget', skipsHoldDown && !heldDownBlocks.includes(block));
     const earmarked = registers
       .all()
       .flatMap(({ holdings, outbox }) => [
@@ -106,26 +109,27 @@ export class TakenBlocks {
       ])
       .filter(({ promisedTo }) => promisedTo?.member === member);
     for (const block of givenUp.blocksOf(earmarked))
-      this.add(cluster, member, block, 'forget', isNow);
+      this.add(cluster, member, block, 'forget', skipsHoldDown);
   }
 
   /** Handles a census that returns a sealed register to its owner. */
-  private revived({ member }: Machine): void {
-    this.all = this.all.filter((each) => each.member !== member);
-    for (const each of this.held) if (each.member === member) this.held.delete(each);
+  private onUnsealed({ member }: Machine): void {
+    this.reclaims = this.reclaims.filter((each) => each.member !== member);
+    for (const each of this.inHoldDown) if (each.member === member) this.inHoldDown.delete(each);
   }
 
-  private inherited({ cluster }: Machine, from: readonly string[], holding: Holding): void {
-    const waived = from.filter(
-      (each) => holding.use !== 'resting' && this.waived.has(each, 'census'),
+  private onInherited({ cluster }: Machine, from: readonly string[], holding: Holding): void {
+    const waivedMembers = from.filter(
+      (each) => holding.use !== 'resting' && this.forgetNowCommands.has(each, 'census'),
     );
     // Skip a holding that was not inherited: the same write can also accept an ordinary grant.
-    if (holding.use !== 'resting' && waived.length === 0) return;
+    if (holding.use !== 'resting' && waivedMembers.length === 0) return;
     for (const block of cluster.givenUp.blocksOf([holding])) {
-      for (const each of this.of(block)) each.isWaived ||= waived.includes(each.member);
-      const seal = this.sealOf(block, from);
+      for (const each of this.forBlock(block))
+        each.isWaived ||= waivedMembers.includes(each.member);
+      const seal = this.findEarlierForget(block, from);
       for (const member of from)
-        this.add(cluster, member, block, 'census', waived.length > 0, seal);
+        this.add(cluster, member, block, 'census', waivedMembers.length > 0, seal);
     }
   }
 
@@ -133,26 +137,34 @@ export class TakenBlocks {
    * Finds the earlier `forget` of one of these members that still has the block in hold-down. A census continues that
    * hold-down.
    */
-  private sealOf(block: number, from: readonly string[]): Taken | undefined {
-    return this.of(block)
-      .filter((each) => each.by === 'forget' && this.held.has(each))
+  private findEarlierForget(block: number, from: readonly string[]): ReclaimedBlock | undefined {
+    return this.forBlock(block)
+      .filter((each) => each.cause === 'forget' && this.inHoldDown.has(each))
       .findLast(({ member, heirs }) => from.some((each) => each === member || heirs.has(each)));
   }
 
-  private arrived({ cluster, member, name }: Machine, holding: Holding): string | undefined {
+  private checkNewHolding(
+    { cluster, member, name }: Machine,
+    holding: Holding,
+  ): string | undefined {
     const { from, to } = cluster.space.range(holding.pool, holding.prefix);
-    for (const taken of this.held) {
-      if (taken.block < from || taken.block >= to || cluster.givenUp.has(member, taken.block))
+    for (const reclaimed of this.inHoldDown) {
+      if (
+        reclaimed.block < from ||
+        reclaimed.block >= to ||
+        cluster.givenUp.has(member, reclaimed.block)
+      )
         continue;
-      if (holding.use === 'resting') taken.heirs.add(member);
+      if (holding.use === 'resting') reclaimed.heirs.add(member);
       // A hold-down ends when the block becomes reserve, or opens with durable addresses. A handover also opens it
       // directly, which `handedOver.ts` checks.
       const isInherited = holding.use === 'committed' && holding.durableKeys !== undefined;
       if (holding.use !== 'reserve' && !isInherited) continue;
-      this.held.delete(taken);
-      const isUnknown = cluster.tainted.has(taken.block) || cluster.liars.has(member);
-      if (isUnknown || !taken.heirs.has(member) || this.endOf(cluster, taken)) continue;
-      return `${name} ends the hold-down of ${holding.prefix} ${Math.round(cluster.nowMs - taken.atMs)} ms after it was taken from ${taken.member}`;
+      this.inHoldDown.delete(reclaimed);
+      const isByzantine = cluster.tainted.has(reclaimed.block) || cluster.liars.has(member);
+      if (isByzantine || !reclaimed.heirs.has(member) || this.holdDownEndReason(cluster, reclaimed))
+        continue;
+      return `${name} ends the hold-down of ${holding.prefix} ${Math.round(cluster.nowMs - reclaimed.atMs)} ms after it was taken from ${reclaimed.member}`;
     }
     return undefined;
   }
@@ -161,23 +173,23 @@ export class TakenBlocks {
     { nodes, nowMs }: World,
     member: string,
     block: number,
-    by: Taken['by'],
+    cause: ReclaimedBlock['cause'],
     isWaived: boolean,
-    seal?: Taken,
+    seal?: ReclaimedBlock,
   ): void {
-    const gains = seal?.gains ?? nodes.map(({ clockGainMs }) => clockGainMs?.() ?? 0);
+    const clockGainsMs = seal?.clockGainsMs ?? nodes.map(({ clockGainMs }) => clockGainMs?.() ?? 0);
     const atMs = seal?.atMs ?? nowMs;
-    const taken = {
+    const reclaimed = {
       member,
       block,
-      by,
+      cause,
       atMs,
-      gains,
+      clockGainsMs,
       heirs: new Set(seal?.heirs),
       isWaived,
       waivers: [],
     };
-    this.all.push(taken);
-    this.held.add(taken);
+    this.reclaims.push(reclaimed);
+    this.inHoldDown.add(reclaimed);
   }
 }

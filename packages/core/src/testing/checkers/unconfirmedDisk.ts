@@ -5,14 +5,14 @@ import type { Checker, Machine } from '../contract/index.ts';
 
 /** Compares the acceptors of such a start with those that it loaded. */
 export function unconfirmedDisk(): Checker {
-  const loaded = new Map<Machine, readonly AcceptorRecord<Estate>[]>();
+  const acceptorsAtStart = new Map<Machine, readonly AcceptorRecord<Estate>[]>();
   return {
     invariant: 'S1',
     says: 'a node with a changed machine id neither votes nor discards its votes',
     stepped(node, input) {
       if (input.type === 'start')
-        loaded.set(node, input.suspicion === undefined ? [] : (input.acceptors ?? []));
-      for (const { owner, set, promised, abstains } of loaded.get(node) ?? []) {
+        acceptorsAtStart.set(node, input.suspicion === undefined ? [] : (input.acceptors ?? []));
+      for (const { owner, set, promised, abstains } of acceptorsAtStart.get(node) ?? []) {
         const acceptor = node.state?.acceptors.get(`${owner} ${set.epoch}`);
         if (acceptor === undefined || set.members.length === 1) continue;
         const { record } = acceptor.flight ?? acceptor;

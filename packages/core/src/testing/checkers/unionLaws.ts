@@ -16,101 +16,108 @@ const maxUpdates = 64;
 
 /** Merges copies of two nodes' sets now and then, both ways round, and once more at the end. */
 export function unionLaws(): Checker {
-  let due = minStepsBetweenChecks;
+  let nextCheckStep = minStepsBetweenChecks;
   return {
     invariant: 'S6',
     says: 'joining sets is a union, in any order, any number of times',
     stepped(node) {
       const { nodes, steps } = node.cluster;
-      if (steps < due) return undefined;
+      if (steps < nextCheckStep) return undefined;
       const other = nodes[(steps >> 4) % nodes.length] as Machine;
       const entries = (node.replica?.size ?? 0) + (other.replica?.size ?? 0);
-      due = steps + Math.max(minStepsBetweenChecks, stepsPerEntry * entries);
-      return brokenLaw(node, other);
+      nextCheckStep = steps + Math.max(minStepsBetweenChecks, stepsPerEntry * entries);
+      return checkUnionLaws(node, other);
     },
     settled({ nodes }) {
       // Check each shared replica only once.
       for (const node of new Map(nodes.map((each) => [each.replica?.view, each])).values()) {
-        const holes = node.replica && holesIn(updatesOf(node.cluster, node.replica));
-        if (holes !== undefined) return `${node.name} ${holes}`;
+        const gapProblem = node.replica && findLogGap(copyReplica(node.cluster, node.replica));
+        if (gapProblem !== undefined) return `${node.name} ${gapProblem}`;
       }
       const [first, ...others] = nodes;
       const last = others.at(-1);
-      return first && last && brokenLaw(first, last);
+      return first && last && checkUnionLaws(first, last);
     },
   };
 }
 
-function brokenLaw(node: Machine, other: Machine): string | undefined {
+function checkUnionLaws(node: Machine, other: Machine): string | undefined {
   const { cluster } = node;
   if (node.replica === undefined || other.replica === undefined) return undefined;
   // Skip replicas with different checkpoints. Their logs begin at different positions, so their union is not defined.
   if (node.replica.checkpoint?.id !== other.replica.checkpoint?.id) return undefined;
-  const one = updatesOf(cluster, node.replica);
-  const two = updatesOf(cluster, other.replica);
-  const holes = holesIn(one);
-  if (holes !== undefined) return `${node.name} ${holes}`;
-  if (!one.isWhole || !two.isWhole) return undefined;
+  const one = copyReplica(cluster, node.replica);
+  const two = copyReplica(cluster, other.replica);
+  const gapProblem = findLogGap(one);
+  if (gapProblem !== undefined) return `${node.name} ${gapProblem}`;
+  if (!one.isComplete || !two.isComplete) return undefined;
   if (differs(one.copy, node.replica)) {
     return `the entries of ${node.name} form a different set when they are merged`;
   }
-  return unlikeUnion(one, two, `${node.name} and ${other.name}`);
+  return checkMergeIsUnion(one, two, `${node.name} and ${other.name}`);
 }
 
 /** Merges two copies of the replicated set into each other, and reports a result that is not their union. */
-function unlikeUnion(one: Poured, two: Poured, whose: string): string | undefined {
+function checkMergeIsUnion(
+  one: ReplicaCopy,
+  two: ReplicaCopy,
+  nodeNames: string,
+): string | undefined {
   const union = new Set([...one.copy.ids(), ...two.copy.ids()]);
   // Skip the check if two entries have the same log position, as after a rollback. A replica keeps the first entry that
   // it gets there, and anti-entropy fetches the other by its id, so this merge cannot yield the union.
-  const isTaken = pour(two.updates, one.copy) || pour(one.updates, two.copy);
-  if (isTaken) return undefined;
-  if (differs(one.copy, two.copy)) return `the sets of ${whose} differ by the order of joining`;
+  const hasPositionConflict =
+    applyUpdates(two.updates, one.copy) || applyUpdates(one.updates, two.copy);
+  if (hasPositionConflict) return undefined;
+  if (differs(one.copy, two.copy)) return `the sets of ${nodeNames} differ by the order of joining`;
   if (one.copy.size !== union.size) {
-    return `the sets of ${whose} have ${union.size} entries, joined ${one.copy.size}`;
+    return `the sets of ${nodeNames} have ${union.size} entries, joined ${one.copy.size}`;
   }
   const hash = one.copy.hash();
-  for (let again = 0; again < 2; again += 1) {
-    pour(one.updates, one.copy);
-    pour(two.updates, one.copy);
+  for (let repetition = 0; repetition < 2; repetition += 1) {
+    applyUpdates(one.updates, one.copy);
+    applyUpdates(two.updates, one.copy);
   }
-  return hash === one.copy.hash() ? undefined : `joining the sets of ${whose} again changes them`;
+  return hash === one.copy.hash()
+    ? undefined
+    : `joining the sets of ${nodeNames} again changes them`;
 }
 
-interface Poured {
+interface ReplicaCopy {
   readonly updates: readonly Update[];
   /** A new replica that has received only `updates`. */
   readonly copy: Replica;
-  readonly isWhole: boolean;
+  readonly isComplete: boolean;
   /** The positions at which the logs begin, after the checkpoint. */
-  readonly cut: Vector;
+  readonly startVector: Vector;
 }
 
 /** A replica's entries, as the updates that it would send to a joining node. */
-function updatesOf(cluster: World, from: Replica): Poured {
-  const [anybody] = cluster.nodes;
+function copyReplica(cluster: World, from: Replica): ReplicaCopy {
+  const [anyNode] = cluster.nodes;
   const copy = cluster.replicas.empty(
-    (anybody as Machine).signer,
+    (anyNode as Machine).signer,
     'checker',
     from.checkpoint?.bytes,
   );
-  const cut = copy.vector();
+  const startVector = copy.vector();
   const updates: Update[] = [];
   while (updates.length < maxUpdates) {
     const update = from.diff(copy.vector());
-    if (update === undefined) return { updates, copy, cut, isWhole: true };
+    if (update === undefined) return { updates, copy, startVector, isComplete: true };
     updates.push(update);
     if (copy.receive(update).update === undefined) break;
   }
-  return { updates, copy, cut, isWhole: false };
+  return { updates, copy, startVector, isComplete: false };
 }
 
 /** Applies the updates. True if a different entry already occupied one of their log positions. */
-function pour(updates: readonly Update[], into: Replica): boolean {
-  let isTaken = false;
+function applyUpdates(updates: readonly Update[], into: Replica): boolean {
+  let hasPositionConflict = false;
   for (const update of updates) {
-    if (into.receive(update).refused?.code === 'taken') isTaken = true;
+    if (into.receive(update).refused?.code === 'taken') hasPositionConflict = true;
   }
-  return isTaken;
+  return hasPositionConflict;
 }
 
 function differs(one: Replica, other: Replica): boolean {
@@ -121,15 +128,16 @@ function differs(one: Replica, other: Replica): boolean {
 }
 
 /** Checks that each publisher's log positions are consecutive, which lets a node detect a missing entry. */
-function holesIn({ updates, cut }: Poured): string | undefined {
-  if (cut instanceof Uint8Array) return undefined;
-  const next = new Map(cut.next);
+function findLogGap({ updates, startVector }: ReplicaCopy): string | undefined {
+  if (startVector instanceof Uint8Array) return undefined;
+  const next = new Map(startVector.next);
   for (const update of updates) {
     if (update instanceof Uint8Array) return undefined;
     for (const { client, clock } of update.places) {
-      const due = next.get(client) ?? 0;
-      if (clock !== due) return `has entry ${clock} of a publisher where ${due} belongs`;
-      next.set(client, due + 1);
+      const expectedClock = next.get(client) ?? 0;
+      if (clock !== expectedClock)
+        return `has entry ${clock} of a publisher where ${expectedClock} belongs`;
+      next.set(client, expectedClock + 1);
     }
   }
   return undefined;

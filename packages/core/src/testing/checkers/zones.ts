@@ -7,7 +7,7 @@ import type { Checker, Machine } from '../contract/index.ts';
 import { givesWhatIsThere, hasNoGuardians } from '../truth/index.ts';
 import { isSecondPod } from './handedOver.ts';
 import { isHealthy } from './notStarved.ts';
-import { isOutside } from './outsideZone.ts';
+import { isOutsideZone } from './outsideZone.ts';
 import { knownPool } from './poolRules.ts';
 
 /**
@@ -16,38 +16,40 @@ import { knownPool } from './poolRules.ts';
  * be opened in any zone.
  */
 export function withinZone(): Checker {
-  const begun = new WeakSet<object>();
+  const seenWork = new WeakSet<object>();
   return {
     invariant: 'S20',
     says: 'no node allocates, opens or requests space of a pool that it knows to exclude its zone',
     claimed(node, address, name) {
       const pool = knownPool(node, address);
-      if (!pool || !isOutside(node, pool.name) || isSecondPod(node, address, name))
+      if (!pool || !isOutsideZone(node, pool.name) || isSecondPod(node, address, name))
         return undefined;
       return `${node.name} allocates ${node.cluster.space.textOf(address)} outside the zones of ${pool.name}`;
     },
     stepped(node) {
       if (node.state === undefined) return undefined;
       const state = internalState(node.state);
-      const beginsOutside = (work: object | undefined, pool: string): boolean => {
-        if (work === undefined || begun.has(work)) return false;
-        begun.add(work);
-        return isOutside(node, pool);
+      const startsOutsideZone = (work: object | undefined, pool: string): boolean => {
+        if (work === undefined || seenWork.has(work)) return false;
+        seenWork.add(work);
+        return isOutsideZone(node, pool);
       };
       for (const [pool, { round }] of state.demands)
-        if (beginsOutside(round, pool))
+        if (startsOutsideZone(round, pool))
           return `${node.name} requests space outside the zones of ${pool}`;
       for (const each of state.sought.values())
-        if (beginsOutside(each, each.pool.name))
+        if (startsOutsideZone(each, each.pool.name))
           return `${node.name} requests ${each.block} outside its zones`;
-      const opens = isChangePending(
+      const opensOutsideZone = isChangePending(
         state,
         'commit',
         (change) =>
-          beginsOutside(change, change.pool) &&
+          startsOutsideZone(change, change.pool) &&
           !state.held.has(blockKey(change.pool, change.block)),
       );
-      return opens ? `${node.name} opens a block outside the zones of its pool` : undefined;
+      return opensOutsideZone
+        ? `${node.name} opens a block outside the zones of its pool`
+        : undefined;
     },
   };
 }
@@ -65,16 +67,19 @@ export function movedToZone(): Checker {
 function checkSpaceOutsideZone(node: Machine): string | undefined {
   const { cluster, state, containers } = node;
   if (state === undefined) return undefined;
-  const live = containers.running
+  const liveBlocks = containers.running
     .flatMap(({ addresses }) => addresses)
     .map((address) => prefixOf(cluster.space.prefixOf(address >> 8)));
   for (const { pool, prefix, use } of estateOf(state).holdings) {
-    if (!isOutside(node, pool) || use === 'resting' || !isHealthy(node)) continue;
-    if (cluster.isTainted(pool, prefix) || live.some((each) => overlaps(each, prefixOf(prefix))))
+    if (!isOutsideZone(node, pool) || use === 'resting' || !isHealthy(node)) continue;
+    if (
+      cluster.isTainted(pool, prefix) ||
+      liveBlocks.some((each) => overlaps(each, prefixOf(prefix)))
+    )
       continue;
     const recipient = cluster.nodes.find(
       (other) =>
-        !isOutside(other, pool) &&
+        !isOutsideZone(other, pool) &&
         isHealthy(other) &&
         !hasNoGuardians(cluster, other.member) &&
         !givesWhatIsThere(cluster, node.member, other.member),

@@ -26,7 +26,7 @@ interface PoolSpace {
   readonly base: bigint;
   readonly family: 4 | 6;
   readonly hostBits: number;
-  readonly first: number;
+  readonly firstBlock: number;
   /** The number of blocks in this pool. */
   readonly blocks: number;
 }
@@ -53,24 +53,24 @@ export class Space {
   readonly hasRoom?: boolean;
   private readonly pools = new Map<string, PoolSpace>();
   private readonly ranges = new Map<string, BlockRange>();
-  private readonly usable = new Map<number, readonly number[]>();
+  private readonly addressCache = new Map<number, readonly number[]>();
 
   /** The pools must have canonical prefixes, and blocks of at most 256 addresses. */
   constructor(pools: readonly Pool[], spare?: Pool) {
     this.spare = spare;
-    const inSpare = pools.filter((pool) => liesIn(spare, pool));
-    this.hasRoom = inSpare.length > 0;
+    const growablePools = pools.filter((pool) => liesIn(spare, pool));
+    this.hasRoom = growablePools.length > 0;
     this.all = pools;
-    let first = 0;
+    let firstBlock = 0;
     for (const pool of [...pools, ...(spare === undefined ? [] : [spare])]) {
-      if (inSpare.includes(pool)) continue;
+      if (growablePools.includes(pool)) continue;
       const { family, value, length } = prefixOf(pool.prefix);
       const blocks = 2 ** (pool.blockLength - length);
       const hostBits = (family === 4 ? 32 : 128) - pool.blockLength;
-      this.pools.set(pool.name, { pool, base: value, family, hostBits, first, blocks });
-      first += blocks;
+      this.pools.set(pool.name, { pool, base: value, family, hostBits, firstBlock, blocks });
+      firstBlock += blocks;
     }
-    this.blocks = first;
+    this.blocks = firstBlock;
   }
 
   /** The blocks of a prefix inside a pool. */
@@ -78,9 +78,9 @@ export class Space {
     const key = `${name} ${cidr}`;
     let range = this.ranges.get(key);
     if (range === undefined) {
-      const { base, first, hostBits, pool } = this.spaceOf(name);
+      const { base, firstBlock, hostBits, pool } = this.spaceOf(name);
       const prefix = prefixOf(cidr);
-      const from = first + Number((prefix.value - base) >> BigInt(hostBits));
+      const from = firstBlock + Number((prefix.value - base) >> BigInt(hostBits));
       range = { from, to: from + 2 ** Math.max(0, pool.blockLength - prefix.length) };
       this.ranges.set(key, range);
     }
@@ -89,30 +89,30 @@ export class Space {
 
   /** The name of the pool that contains a block. Throws if there is no such block. */
   poolOf(block: number): string {
-    const isIn = ({ name, prefix }: Pool): boolean => {
+    const containsBlock = ({ name, prefix }: Pool): boolean => {
       const { from, to } = this.range(name, prefix);
       return block >= from && block < to;
     };
-    return ((this.hasRoom && this.all.find(isIn)) || this.poolSpaceOf(block).pool).name;
+    return ((this.hasRoom && this.all.find(containsBlock)) || this.poolSpaceOf(block).pool).name;
   }
 
   /** A block as text, `10.32.0.64/26`. */
   prefixOf(block: number): Cidr {
-    const { base, family, first, hostBits, pool } = this.poolSpaceOf(block);
-    const value = base + (BigInt(block - first) << BigInt(hostBits));
+    const { base, family, firstBlock, hostBits, pool } = this.poolSpaceOf(block);
+    const value = base + (BigInt(block - firstBlock) << BigInt(hostBits));
     return formatPrefix({ family, value, length: pool.blockLength });
   }
 
   /** The allocatable addresses of a block, in order. */
   addressesOf(block: number): readonly number[] {
-    let addresses = this.usable.get(block);
+    let addresses = this.addressCache.get(block);
     if (addresses === undefined) {
-      const book = bookPool(this.poolSpaceOf(block).pool);
+      const parsedPool = bookPool(this.poolSpaceOf(block).pool);
       const prefix = prefixOf(this.prefixOf(block));
-      addresses = [...candidates(book, prefix)].map(
+      addresses = [...candidates(parsedPool, prefix)].map(
         ({ value }) => block * 256 + Number(value - prefix.value),
       );
-      this.usable.set(block, addresses);
+      this.addressCache.set(block, addresses);
     }
     return addresses;
   }
@@ -137,11 +137,11 @@ export class Space {
 
   /** The number of an address in a pool. Throws if the string is not an address. */
   numberOf(name: string, text: string): number {
-    const { base, first, hostBits } = this.spaceOf(name);
+    const { base, firstBlock, hostBits } = this.spaceOf(name);
     const parsed = parseAddress(text);
     if (!parsed.ok) throw new Error(parsed.error.message);
     const distance = parsed.value.value - base;
-    const block = first + Number(distance >> BigInt(hostBits));
+    const block = firstBlock + Number(distance >> BigInt(hostBits));
     return block * 256 + Number(distance & ((1n << BigInt(hostBits)) - 1n));
   }
 
@@ -151,7 +151,7 @@ export class Space {
 
   private poolSpaceOf(block: number): PoolSpace {
     for (const pool of this.pools.values()) {
-      if (block >= pool.first && block < pool.first + pool.blocks) return pool;
+      if (block >= pool.firstBlock && block < pool.firstBlock + pool.blocks) return pool;
     }
     throw new Error(`block ${block} is in no pool`);
   }

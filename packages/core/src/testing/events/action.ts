@@ -2,7 +2,7 @@
 import type { Action, Argument, EventName, FaultEvent } from '../contract/index.ts';
 import { allFaultEvents } from './all.ts';
 import { durableEvents } from './durable.ts';
-import { listNodes, listText } from './pick.ts';
+import { encodeNodeMask, formatNodeMask } from './pick.ts';
 
 /**
  * Creates a script action: this event at this virtual time, in milliseconds. `args` has its arguments by name; `true` means 1, and a
@@ -16,16 +16,21 @@ export function action(
   event: EventName | 'durableNames' | 'removeDurableHolder' | FaultEvent,
   args: Readonly<Record<string, number | boolean | readonly number[]>> = {},
 ): Action {
-  const { name, args: known = [] } = typeof event === 'string' ? builtIn(event) : event;
-  const names = known.map((each) => each.name).filter((each) => each !== '');
-  const wrong = Object.keys(args).find((each) => !names.includes(each));
-  if (wrong !== undefined) {
-    throw new Error(`${name} has no argument ${wrong}: it has ${names.join(', ') || 'none'}`);
+  const { name, args: declaredArgs = [] } =
+    typeof event === 'string' ? findBuiltInEvent(event) : event;
+  const names = declaredArgs.map((each) => each.name).filter((each) => each !== '');
+  const unknownName = Object.keys(args).find((each) => !names.includes(each));
+  if (unknownName !== undefined) {
+    throw new Error(`${name} has no argument ${unknownName}: it has ${names.join(', ') || 'none'}`);
   }
-  return { atMs, name, args: known.map((each) => numberOf(args[each.name], each, name)) };
+  return {
+    atMs,
+    name,
+    args: declaredArgs.map((each) => encodeArgument(args[each.name], each, name)),
+  };
 }
 
-function builtIn(name: string): Pick<FaultEvent, 'name' | 'args'> {
+function findBuiltInEvent(name: string): Pick<FaultEvent, 'name' | 'args'> {
   const all = [...allFaultEvents, ...Object.values(durableEvents)];
   const event = all.find((each) => each.name === name);
   if (event !== undefined) return event;
@@ -33,13 +38,13 @@ function builtIn(name: string): Pick<FaultEvent, 'name' | 'args'> {
   throw new Error(`no event is named ${name}: ${names}`);
 }
 
-function numberOf(
+function encodeArgument(
   value: number | boolean | readonly number[] | undefined,
   { name, least }: Argument,
   event: string,
 ): number {
   if (value === undefined) return least;
-  const number = typeof value === 'object' ? listNodes(value) : Number(value);
+  const number = typeof value === 'object' ? encodeNodeMask(value) : Number(value);
   if (Number.isSafeInteger(number) && number >= 0) return number;
   throw new Error(`${name} of ${event} is ${number}, not a whole number of at least 0`);
 }
@@ -49,11 +54,12 @@ export function actionText(
   { atMs, name, args }: Action,
   events: readonly FaultEvent[] = allFaultEvents,
 ): string {
-  const known = events.find((each) => each.name === name)?.args;
+  const declaredArgs = events.find((each) => each.name === name)?.args;
   const argTexts = args.flatMap((value, at) => {
-    const argument = known?.[at];
-    if (known !== undefined && !argument?.name) return [];
-    if (name === 'partition' && argument?.name === 'apart') return [`apart=${listText(value)}`];
+    const argument = declaredArgs?.[at];
+    if (declaredArgs !== undefined && !argument?.name) return [];
+    if (name === 'partition' && argument?.name === 'apart')
+      return [`apart=${formatNodeMask(value)}`];
     return [argument === undefined ? `${value}` : `${argument.name}=${value}`];
   });
   return [`${(atMs / 1_000).toFixed(3)}s`, name, ...argTexts].join(' ');

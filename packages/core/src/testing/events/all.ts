@@ -1,13 +1,13 @@
 /** Lists all events that a run can apply to a cluster. */
 import type { FaultEvent } from '../contract/index.ts';
 import { churn, flap } from './churn.ts';
-import { add, addAgain, del, delAgain, retry, seek, surge } from './containers.ts';
+import { add, addAgain, del, delAgain, requestAddressEvent, retry, surge } from './containers.ts';
 import {
+  agentDownEvent,
   crash,
   crashAfterPersist,
   crashAfterSend,
   crashBeforePersist,
-  down,
   outage,
   reboot,
   tornWrite,
@@ -15,27 +15,27 @@ import {
 import { clone, diskFull, lostTail, lostWrite, restore, rollback, wipe } from './disks.ts';
 import {
   die,
-  dieBeyond,
+  dieDespiteQuorum,
   forget,
   forgetUnsafe,
   leave,
-  leaveLive,
-  linger,
+  leaveWithContainers,
   revive,
+  runAfterRemoval,
   wrongForget,
 } from './ends.ts';
 import { falseCheckpoint, falseProposal, voteTwice } from './falseCheckpoints.ts';
-import { falseMessageEvent, initTwice } from './lies.ts';
-import { equivocate, forge, greedy, oversize, replayRecord } from './malice.ts';
+import { falseMessageEvent, otherClusterEvent } from './lies.ts';
+import { equivocate, forge, oversize, replayRecord, requestFloodEvent } from './malice.ts';
 import { join, revoke } from './membership.ts';
 import { migrate } from './migration.ts';
 import { migrateVm, moveName } from './names.ts';
 import { connectionLimit, disconnect, flood, oneWay, partition, refuseDials } from './networks.ts';
 import { rebootCutOff, setOffline } from './offline.ts';
-import { announce, rule, tidyRun, wipeRun } from './operators.ts';
+import { announce, deleteRunDirLinks, resolveDisputesEvent, wipeRunDir } from './operators.ts';
 import { addPool, exclude, growPool, restrict } from './pools.ts';
 import { forgedControlEvent } from './slander.ts';
-import { alone, stop, suspect, upgrade } from './starts.ts';
+import { machineIdChangeEvent, startAloneEvent, stop, upgrade } from './starts.ts';
 import { nonMemberEvent } from './stranger.ts';
 import { clockFreeze, clockJump, clockSkew, pause, slow } from './times.ts';
 import { withhold } from './withhold.ts';
@@ -52,7 +52,7 @@ export const allFaultEvents: readonly FaultEvent[] = [
   crashAfterPersist,
   crashAfterSend,
   reboot,
-  down,
+  agentDownEvent,
   diskFull,
   partition,
   oneWay,
@@ -67,11 +67,11 @@ export const allFaultEvents: readonly FaultEvent[] = [
   forge,
   oversize,
   replayRecord,
-  greedy,
+  requestFloodEvent,
   falseMessageEvent,
-  initTwice,
+  otherClusterEvent,
   announce,
-  wipeRun,
+  wipeRunDir,
   equivocate,
   lostWrite,
   rollback,
@@ -85,22 +85,22 @@ export const allFaultEvents: readonly FaultEvent[] = [
   lostTail,
   leave,
   wrongForget,
-  tidyRun,
+  deleteRunDirLinks,
   stop,
-  alone,
-  suspect,
-  leaveLive,
-  linger,
+  startAloneEvent,
+  machineIdChangeEvent,
+  leaveWithContainers,
+  runAfterRemoval,
   revive,
-  dieBeyond,
+  dieDespiteQuorum,
   forgetUnsafe,
   forgedControlEvent,
   revoke,
   exclude,
   addPool,
   nonMemberEvent,
-  rule,
-  seek,
+  resolveDisputesEvent,
+  requestAddressEvent,
   refuseDials,
   connectionLimit,
   migrate,

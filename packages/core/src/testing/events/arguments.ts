@@ -22,7 +22,7 @@ function arg(
 }
 
 /** Defines an argument for which all orders of magnitude are equally likely. */
-function scaled(name: string, min: number, max: number, description: string): DrawnArgument {
+function logScaledArg(name: string, min: number, max: number, description: string): DrawnArgument {
   return arg(name, min, max, description, (random) => Math.round(random.scaled(min, max)));
 }
 
@@ -30,87 +30,95 @@ const minute = 60_000;
 const hour = 60 * minute;
 
 /** A placeholder that keeps the later arguments in their positions. */
-const unused = (max: number): DrawnArgument => arg('', 0, max, '');
+const placeholderArg = (max: number): DrawnArgument => arg('', 0, max, '');
 
 const node = arg('node', 0, 1023, 'the node');
 const byzantineNodeArg = arg('node', 0, 1023, 'the Byzantine member');
-const other = arg('other', 0, 1023, 'the other node');
+const otherNodeArg = arg('other', 0, 1023, 'the other node');
 const container = arg('container', 0, 1023, 'one of its containers');
 const kind = arg('kind', 0, 1023, 'which variant');
-const now = arg('now', 0, 1, '1: skip the hold-down');
-const down = (max = 2 * minute, min = 10): DrawnArgument =>
-  scaled('downMs', min, max, 'how long it is down');
-const lasts = (min: number, max: number): DrawnArgument => scaled('lastsMs', min, max, 'how long');
-const writes = (max: number): DrawnArgument => arg('writes', 1, max, 'how many are lost');
+const skipHoldDownArg = arg('now', 0, 1, '1: skip the hold-down');
+const downtimeArg = (max = 2 * minute, min = 10): DrawnArgument =>
+  logScaledArg('downMs', min, max, 'how long it is down');
+const durationArg = (min: number, max: number): DrawnArgument =>
+  logScaledArg('lastsMs', min, max, 'how long');
+const lostWritesArg = (max: number): DrawnArgument => arg('writes', 1, max, 'how many are lost');
 
-const fewWrites = (max: number): DrawnArgument => scaled('writes', 1, max, 'how many are lost');
-/** The argument for a number of containers. It is usually 1, and with probability `share` it is drawn up to `max`. */
-const burst = (max: number, share: number): DrawnArgument =>
-  arg('count', 1, max, 'how many', (random) => (random.chance(share) ? 1 + random.below(max) : 1));
-const loses = arg('losesUnflushed', 0, 1, '1: unflushed entries are lost too');
-const killed = [node, unused(2), down(), loses];
-const killedInWrite = [
+const fewLostWritesArg = (max: number): DrawnArgument =>
+  logScaledArg('writes', 1, max, 'how many are lost');
+/** The argument for a number of containers. It is usually 1, and with probability `probability` it is drawn up to `max`. */
+const containerCountArg = (max: number, probability: number): DrawnArgument =>
+  arg('count', 1, max, 'how many', (random) =>
+    random.chance(probability) ? 1 + random.below(max) : 1,
+  );
+const losesUnflushedArg = arg('losesUnflushed', 0, 1, '1: unflushed entries are lost too');
+const crashArgs = [node, placeholderArg(2), downtimeArg(), losesUnflushedArg];
+const writeCrashArgs = [
   node,
   arg('write', 0, 15, '0 to 2: writes to let pass; 12 to 15: wait for a rare write'),
-  down(),
+  downtimeArg(),
   arg('fate', 0, 3, '1: loses unflushed entries; 2: is killed again at its next start; 3: both'),
 ];
-const forgeryArgs = [byzantineNodeArg, other, kind];
-const longer = arg('longer', 0, 8, '0: four blocks around the address; 8: only the address');
+const forgeryArgs = [byzantineNodeArg, otherNodeArg, kind];
+const extraBitsArg = arg('longer', 0, 8, '0: four blocks around the address; 8: only the address');
 
 /** The arguments of each event, by its name. */
-export const argumentsOf: Readonly<Record<EventName, readonly DrawnArgument[]>> = {
-  add: [node, burst(60, 0.1)],
-  del: [node, container, burst(100, 0.15)],
+export const argumentsByEvent: Readonly<Record<EventName, readonly DrawnArgument[]>> = {
+  add: [node, containerCountArg(60, 0.1)],
+  del: [node, container, containerCountArg(100, 0.15)],
   addAgain: [node, container],
   delAgain: [node, container],
   retry: [node, container],
-  crash: killed,
-  crashBeforePersist: killedInWrite,
-  crashAfterPersist: killedInWrite,
-  crashAfterSend: killedInWrite,
-  tornWrite: [...killedInWrite, arg('spares', 0, 7, '0: the database is damaged')],
-  reboot: killed,
-  down: [node, down(hour, minute)],
-  diskFull: [node, lasts(1_000, 20 * minute)],
+  crash: crashArgs,
+  crashBeforePersist: writeCrashArgs,
+  crashAfterPersist: writeCrashArgs,
+  crashAfterSend: writeCrashArgs,
+  tornWrite: [...writeCrashArgs, arg('spares', 0, 7, '0: the database is damaged')],
+  reboot: crashArgs,
+  down: [node, downtimeArg(hour, minute)],
+  diskFull: [node, durationArg(1_000, 20 * minute)],
   partition: [
     arg('groups', 0, 2 ** 32 - 1, 'selects the sides if `apart` is absent'),
-    lasts(1_000, hour),
+    durationArg(1_000, hour),
     arg('noticeMs', 0, 29_999, 'when connections between the sides break'),
     { ...arg('apart', 0, 0, 'the nodes on one side, as in `[0, 2]`'), draw: undefined },
   ],
   oneWay: [
     node,
     arg('other', 0, 1023, 'the node that stops receiving from it'),
-    lasts(1_000, hour),
+    durationArg(1_000, hour),
   ],
-  disconnect: [node, other, lasts(10, minute)],
+  disconnect: [node, otherNodeArg, durationArg(10, minute)],
   flood: [arg('message', 0, 1023, 'which of the recent messages')],
   join: [
     arg('node', 0, 1023, 'the first node that it contacts'),
     arg('lost', 0, 3, 'how many join requests are lost'),
-    scaled('lateMs', 1, minute, 'how late the answer is'),
+    logScaledArg('lateMs', 1, minute, 'how late the answer is'),
   ],
-  slow: [node, scaled('slowMs', 10, 1_000, 'how long each step takes'), lasts(1_000, 5 * minute)],
-  pause: [node, lasts(100, 10 * minute)],
+  slow: [
+    node,
+    logScaledArg('slowMs', 10, 1_000, 'how long each step takes'),
+    durationArg(1_000, 5 * minute),
+  ],
+  pause: [node, durationArg(100, 10 * minute)],
   clockSkew: [
     node,
     arg('permille', 500, 1_999, 'speed of its clock; 1000 is normal'),
     arg('lastsMs', 0, hour - 1, 'how long'),
   ],
-  clockFreeze: [node, lasts(1_000, 10 * minute)],
-  clockJump: [node, scaled('aheadMs', 100, 24 * hour, 'how far its clock jumps ahead')],
+  clockFreeze: [node, durationArg(1_000, 10 * minute)],
+  clockJump: [node, logScaledArg('aheadMs', 100, 24 * hour, 'how far its clock jumps ahead')],
   forge: forgeryArgs,
   oversize: forgeryArgs,
   replayRecord: forgeryArgs,
-  greedy: [arg('node', 0, 1023, 'the requester'), other, unused(1023)],
+  greedy: [arg('node', 0, 1023, 'the requester'), otherNodeArg, placeholderArg(1023)],
   lie: forgeryArgs,
   equivocate: forgeryArgs,
   slander: forgeryArgs,
-  falseProposal: [byzantineNodeArg, unused(1023), kind],
+  falseProposal: [byzantineNodeArg, placeholderArg(1023), kind],
   voteTwice: [
     byzantineNodeArg,
-    unused(1023),
+    placeholderArg(1023),
     arg('sides', 0, 1023, 'one bit per node: which base it gets'),
   ],
   falseCheckpoint: forgeryArgs,
@@ -119,13 +127,13 @@ export const argumentsOf: Readonly<Record<EventName, readonly DrawnArgument[]>> 
   announce: [node, arg('host', 0, 249, 'last byte of its new address')],
   wipeRun: [node],
   tidyRun: [node],
-  rollback: [node, writes(100)],
-  lostWrite: [node, writes(3)],
-  restore: [node, writes(100)],
-  lostTail: [node, writes(3)],
+  rollback: [node, lostWritesArg(100)],
+  lostWrite: [node, lostWritesArg(3)],
+  restore: [node, lostWritesArg(100)],
+  lostTail: [node, lostWritesArg(3)],
   wipe: [node],
   clone: [node],
-  surge: [node, arg('count', 65, 464, 'how many'), lasts(10_000, 20 * minute)],
+  surge: [node, arg('count', 65, 464, 'how many'), durationArg(10_000, 20 * minute)],
   die: [node],
   dieBeyond: [node],
   leave: [node],
@@ -133,39 +141,46 @@ export const argumentsOf: Readonly<Record<EventName, readonly DrawnArgument[]>> 
   forget: [
     arg('node', 0, 1023, 'the node that receives the command'),
     arg('other', 0, 1023, 'which dead machine'),
-    now,
+    skipHoldDownArg,
   ],
-  wrongForget: [arg('node', 0, 1023, 'the node that receives the command'), other, now],
-  forgetUnsafe: [arg('which', 0, 1023, 'even: all dead members; odd: some of them'), now],
-  stop: [node, down()],
-  upgrade: [node, down()],
+  wrongForget: [
+    arg('node', 0, 1023, 'the node that receives the command'),
+    otherNodeArg,
+    skipHoldDownArg,
+  ],
+  forgetUnsafe: [
+    arg('which', 0, 1023, 'even: all dead members; odd: some of them'),
+    skipHoldDownArg,
+  ],
+  stop: [node, downtimeArg()],
+  upgrade: [node, downtimeArg()],
   outage: [
     arg('dying', 0, 2 ** 16 - 1, 'a bit for each machine that never returns'),
     arg('rebooting', 0, 2 ** 16 - 1, 'a bit for each machine that reboots', (random) =>
       random.chance(0.5) ? 2 ** 16 - 1 : random.below(2 ** 16),
     ),
   ],
-  alone: [node, down()],
-  suspect: [node, down()],
+  alone: [node, downtimeArg()],
+  suspect: [node, downtimeArg()],
   linger: [
     node,
-    down(),
+    downtimeArg(),
     arg('keeps', 0, 3, '0: its run directory is wiped'),
     arg('count', 0, 3, 'how many containers are started there'),
   ],
   revive: [
     arg('which', 0, 1023, 'which of the machines that are off'),
-    { ...unused(2 * minute), draw: down().draw },
-    unused(3),
+    { ...placeholderArg(2 * minute), draw: downtimeArg().draw },
+    placeholderArg(3),
     arg('count', 0, 3, 'how many containers are started there'),
   ],
   exclude: [
     arg('node', 0, 1023, 'the node that receives the command'),
     arg('pool', 0, 1023, 'which pool'),
     arg('near', 0, 1023, 'whose addresses are excluded'),
-    longer,
+    extraBitsArg,
     arg('alsoNear', 0, 1023, 'a second such node'),
-    longer,
+    extraBitsArg,
   ],
   restrict: [
     arg('node', 0, 1023, 'the node that receives the command'),
@@ -197,8 +212,8 @@ export const argumentsOf: Readonly<Record<EventName, readonly DrawnArgument[]>> 
   ],
   rebootCutOff: [
     node,
-    down(hour),
-    lasts(10_000, hour),
+    downtimeArg(hour),
+    durationArg(10_000, hour),
     arg('clock', 0, 7, '6: the wall clock is unset; 7: it is a day ahead; otherwise it is right'),
   ],
   withhold: [
@@ -217,18 +232,18 @@ export const argumentsOf: Readonly<Record<EventName, readonly DrawnArgument[]>> 
   migrateVm: [
     node,
     arg('vm', 0, 2, 'which VM'),
-    scaled('lastsMs', 10, 30_000, 'how long the migration takes'),
+    logScaledArg('lastsMs', 10, 30_000, 'how long the migration takes'),
     arg('fails', 0, 1, '1: the second pod ends, instead of the first', (random) =>
       Number(random.chance(0.3)),
     ),
   ],
-  setOffline: [node, arg('blocks', 0, 3, 'how many of each pool'), down()],
-  refuseDials: [node, lasts(1_000, hour)],
-  connectionLimit: [node, lasts(1_000, hour), arg('most', 0, 15, 'the connection limit')],
+  setOffline: [node, arg('blocks', 0, 3, 'how many of each pool'), downtimeArg()],
+  refuseDials: [node, durationArg(1_000, hour)],
+  connectionLimit: [node, durationArg(1_000, hour), arg('most', 0, 15, 'the connection limit')],
   churn: [node],
   flap: [
     node,
-    scaled('downMs', 10_000, 5 * minute, 'how long each outage lasts'),
+    logScaledArg('downMs', 10_000, 5 * minute, 'how long each outage lasts'),
     arg('times', 2, 8, 'how many outages'),
   ],
   migrate: [
@@ -253,15 +268,15 @@ export const argumentsOf: Readonly<Record<EventName, readonly DrawnArgument[]>> 
   revoke: [
     node,
     arg('other', 0, 1023, 'the node that receives the command'),
-    { ...lasts(100, 5 * minute), says: 'when it is switched off' },
+    { ...durationArg(100, 5 * minute), says: 'when it is switched off' },
   ],
 };
 
-/** Overrides of `argumentsOf` for the variants in `survivableFaultEvents`. */
-export const boundedArguments: Readonly<Record<string, readonly DrawnArgument[]>> = {
-  rollback: [node, fewWrites(400)],
-  restore: [node, fewWrites(100)],
-  lostTail: [node, fewWrites(3)],
-  wipe: [node, { ...lasts(10_000, 15 * minute), says: 'when it is switched off' }],
-  clone: [node, lasts(1_000, 10 * minute)],
+/** Overrides of `argumentsByEvent` for the variants in `survivableFaultEvents`. */
+export const survivableArguments: Readonly<Record<string, readonly DrawnArgument[]>> = {
+  rollback: [node, fewLostWritesArg(400)],
+  restore: [node, fewLostWritesArg(100)],
+  lostTail: [node, fewLostWritesArg(3)],
+  wipe: [node, { ...durationArg(10_000, 15 * minute), says: 'when it is switched off' }],
+  clone: [node, durationArg(1_000, 10 * minute)],
 };

@@ -8,50 +8,55 @@ import type { SignedRecord } from '../../entries/types.ts';
 import { applyChange } from '../../estate/index.ts';
 import type { Machine } from '../contract/index.ts';
 
-/** Views of up to this many entries are compared in full at every attack, and larger ones at one in `sampled`. */
-const smallView = 128;
-const sampled = 16;
+/** Views of up to this many entries are compared in full at every attack, and larger ones at one in `fullCompareInterval`. */
+const maxFullCompareEntries = 128;
+const fullCompareInterval = 16;
 
 /**
- * Delivers an input, and checks that the node's estate, pending writes and ownership view are unchanged. `mayEnter`:
+ * Delivers an input, and checks that the node's estate, pending writes and ownership view are unchanged. `mayBeStored`:
  * the input is correctly signed, so it may enter the replicated set, where it must have no effect.
  */
-export function attack(target: Machine, input: Input, mayEnter: boolean = false): void {
+export function attack(target: Machine, input: Input, mayBeStored: boolean = false): void {
   const { state, replica, cluster } = target;
   if (state === undefined || replica === undefined) return;
   if (target.pausedUntilMs > cluster.nowMs) return;
-  const queued = state.queue.length;
+  const queueLength = state.queue.length;
   const { inFlight } = state;
-  const isStarted = inFlight !== undefined;
+  const wasWriting = inFlight !== undefined;
   const { register } = state;
   const { decided } = register;
-  const waiting = new Set([...state.queue, ...decided.flatMap(intentsOf)]);
-  const waitingGrants = grantsIn(state);
-  const isOwn = (intent: Intent): boolean =>
-    waiting.has(intent) || isAccepted(intent, waitingGrants) || isVoting(intent);
-  const isWhole = replica.size <= smallView || cluster.steps % sampled === 0;
-  const view = viewOf(target, isWhole);
+  const pendingIntents = new Set([...state.queue, ...decided.flatMap(intentsOf)]);
+  const waitingGrants = waitingGrantRecords(state);
+  const isLegitimate = (intent: Intent): boolean =>
+    pendingIntents.has(intent) ||
+    acceptsWaitingGrant(intent, waitingGrants) ||
+    isCheckpointVote(intent);
+  const isFullCompare =
+    replica.size <= maxFullCompareEntries || cluster.steps % fullCompareInterval === 0;
+  const view = viewFingerprint(target, isFullCompare);
   const votes = votesOf(state);
   const hash = replica.hash();
-  const isNew = !mayEnter && input.type === 'gossip' && !knows(target, input);
+  const isNew = !mayBeStored && input.type === 'gossip' && !hasGossipedEntry(target, input);
   target.take(input);
-  const isSame =
+  const isUnchanged =
     state.register.value === register.value &&
-    !state.queue.slice(queued).some((each) => isEffective(state, each) && !isOwn(each)) &&
-    (isStarted ? state.inFlight === inFlight : isOld(state, decided, isOwn));
+    !state.queue
+      .slice(queueLength)
+      .some((each) => isEffective(state, each) && !isLegitimate(each)) &&
+    (wasWriting ? state.inFlight === inFlight : writesNothingNew(state, decided, isLegitimate));
   if (
     [...votesOf(state)].some(
-      ([key, each]) => each !== votes.get(key) && !isNewOwn(state, votes, key),
+      ([key, each]) => each !== votes.get(key) && !isNewOwnRegister(state, votes, key),
     )
   ) {
     cluster.violated('S8', `${target.name} votes for a forged write to another member's register`);
-  } else if (!isSame) {
+  } else if (!isUnchanged) {
     cluster.violated('S8', `${target.name} is about to write because of a forged message`);
-  } else if (viewOf(target, isWhole) !== view) {
+  } else if (viewFingerprint(target, isFullCompare) !== view) {
     cluster.violated('S8', `${target.name} accepts a forged statement of ownership`);
-  } else if (isNew && knows(target, input)) {
+  } else if (isNew && hasGossipedEntry(target, input)) {
     cluster.violated('S8', `${target.name} keeps an entry with a false signature or name`);
-  } else if (!mayEnter && replica.hash() !== hash) {
+  } else if (!mayBeStored && replica.hash() !== hash) {
     cluster.violated(
       'S8',
       `the replicated set of ${target.name} grows because of a forged message`,
@@ -72,7 +77,7 @@ function votesOf({ acceptors }: NodeState): ReadonlyMap<string, unknown> {
  * its own register when that first gets guardians. This can happen on any input, so a forged message need not be the
  * cause.
  */
-function isNewOwn(
+function isNewOwnRegister(
   { acceptors, member }: NodeState,
   votes: ReadonlyMap<string, unknown>,
   key: string,
@@ -87,22 +92,24 @@ function intentsOf({ applied }: Decided[number]): readonly Intent[] {
 }
 
 /** True if the node writes nothing, or only changes that were already waiting, as after a failed write. */
-function isOld(
+function writesNothingNew(
   { inFlight }: NodeState,
   decided: Decided,
-  isOwn: (intent: Intent) => boolean,
+  isLegitimate: (intent: Intent) => boolean,
 ): boolean {
   if (inFlight === undefined) return true;
-  return inFlight.applied.every(({ intent }) => isOwn(intent)) && inFlight.decided === decided;
+  return (
+    inFlight.applied.every(({ intent }) => isLegitimate(intent)) && inFlight.decided === decided
+  );
 }
 
 /** The grants that this node has received and cannot accept yet. It retries them whenever the replicated set grows. */
-function grantsIn({ partners }: NodeState): ReadonlySet<SignedRecord> {
+function waitingGrantRecords({ partners }: NodeState): ReadonlySet<SignedRecord> {
   const all = [...partners.values()].flatMap(({ waitingGrants }) => [...waitingGrants.values()]);
   return new Set(all.map(({ record }) => record));
 }
 
-function isAccepted(intent: Intent, waitingGrants: ReadonlySet<SignedRecord>): boolean {
+function acceptsWaitingGrant(intent: Intent, waitingGrants: ReadonlySet<SignedRecord>): boolean {
   return (
     intent.kind === 'change' &&
     intent.change.kind === 'accept' &&
@@ -114,7 +121,7 @@ function isAccepted(intent: Intent, waitingGrants: ReadonlySet<SignedRecord>): b
  * True for a pending checkpoint vote. Any message may trigger one: it shows that its sender is reachable, which may
  * complete the quorum that a due checkpoint was waiting for.
  */
-function isVoting(intent: Intent): boolean {
+function isCheckpointVote(intent: Intent): boolean {
   return (
     intent.kind === 'publish' &&
     intent.entries.every(
@@ -128,7 +135,7 @@ function isEffective(state: NodeState, intent: Intent): boolean {
   return intent.kind !== 'change' || applyChange(estateOf(state), intent.change).ok;
 }
 
-function knows(target: Machine, input: Input): boolean {
+function hasGossipedEntry(target: Machine, input: Input): boolean {
   if (input.type !== 'gossip' || input.update instanceof Uint8Array) return false;
   return input.update.places.some(
     ({ id, entry }) => target.replica?.has(id) || target.replica?.has(entryId(entry)),
@@ -136,11 +143,11 @@ function knows(target: Machine, input: Input): boolean {
 }
 
 /**
- * Serializes the node's ownership view for comparison. Without `isWhole`, it includes only each member's share of each
+ * Serializes the node's ownership view for comparison. Without `isFullCompare`, it includes only each member's share of each
  * pool, which is cheaper and still changes with every transfer.
  */
-function viewOf({ replica, cluster }: Machine, isWhole: boolean): string {
-  if (isWhole) return toHex(replica?.view.canonicalBytes() ?? new Uint8Array());
+function viewFingerprint({ replica, cluster }: Machine, isFullCompare: boolean): string {
+  if (isFullCompare) return toHex(replica?.view.canonicalBytes() ?? new Uint8Array());
   return cluster.poolNames
     .map((pool) =>
       [...(replica?.view.shares(pool) ?? [])]

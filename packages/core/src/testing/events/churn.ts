@@ -1,6 +1,6 @@
 /** The events in which guardians are replaced or lose their connections at intervals below the reclaim delay. */
 import type { FaultEvent } from '../contract/index.ts';
-import { fault } from './define.ts';
+import { defineFault } from './define.ts';
 import { die } from './ends.ts';
 import { nodeAt } from './pick.ts';
 
@@ -8,24 +8,25 @@ import { nodeAt } from './pick.ts';
 const maxTotalNodes = 96;
 
 /** An autoscaler replaces a machine without `leave` or `forget`. */
-export const churn: FaultEvent = fault('churn', (cluster, args) => {
-  const died = cluster.nodes.length < maxTotalNodes ? die.play(cluster, args) : undefined;
-  if (died === undefined) return undefined;
+export const churn: FaultEvent = defineFault('churn', (cluster, args) => {
+  const deathDescription =
+    cluster.nodes.length < maxTotalNodes ? die.play(cluster, args) : undefined;
+  if (deathDescription === undefined) return undefined;
   cluster.tried.add('die');
   const joiningNode = cluster.addNode();
   joiningNode.start();
-  return `${died}, and ${joiningNode.name} joins`;
+  return `${deathDescription}, and ${joiningNode.name} joins`;
 });
 
 /**
  * A node loses all its connections several times. Between outages it is connected for a third of an outage's length.
  */
-export const flap: FaultEvent = fault('flap', (cluster, [pick, downMs = 0, times = 0]) => {
+export const flap: FaultEvent = defineFault('flap', (cluster, [pick, downMs = 0, times = 0]) => {
   const { links } = cluster;
   const node = nodeAt(cluster, pick);
   const others = cluster.nodes.filter((other) => other !== node);
-  const fail = (left: number): void => {
-    if (left === 0 || cluster.healedAtMs !== undefined) return;
+  const startOutage = (remainingOutages: number): void => {
+    if (remainingOutages === 0 || cluster.healedAtMs !== undefined) return;
     for (const other of others) {
       links.cut(node, other);
       links.cut(other, node);
@@ -36,10 +37,10 @@ export const flap: FaultEvent = fault('flap', (cluster, [pick, downMs = 0, times
         links.mend(node, other);
         links.mend(other, node);
       }
-      cluster.after(downMs / 3, () => fail(left - 1));
+      cluster.after(downMs / 3, () => startOutage(remainingOutages - 1));
     });
   };
   cluster.tried.add('partition');
-  fail(times);
+  startOutage(times);
   return `${node.name} loses its links ${times} times for ${downMs} ms`;
 });

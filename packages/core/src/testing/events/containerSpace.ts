@@ -4,6 +4,8 @@ import type { Machine } from '../contract/index.ts';
 
 /** A machine's holdings, without those of `durable=only` pools, which a plugin refuses before it asks the agent. */
 export function containerHoldings({ disk, cluster }: Machine): readonly Holding[] {
-  const refused = cluster.genesis.pools.filter(({ durable }) => durable).map(({ name }) => name);
-  return disk.register.estate.holdings.filter(({ pool }) => !refused.includes(pool));
+  const durablePools = cluster.genesis.pools
+    .filter(({ durable }) => durable)
+    .map(({ name }) => name);
+  return disk.register.estate.holdings.filter(({ pool }) => !durablePools.includes(pool));
 }

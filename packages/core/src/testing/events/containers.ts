@@ -6,12 +6,12 @@ import { blockKey } from '../../cluster/state/index.ts';
 import { partialReclaimLevel } from '../../membership/levels.ts';
 import type { FaultEvent, Machine } from '../contract/index.ts';
 import { containerHoldings } from './containerSpace.ts';
-import { fault, named } from './define.ts';
+import { defineFault, eventDeclaration } from './define.ts';
 import { nodeAt } from './pick.ts';
 
-/** The simulated plugin waits up to `waitMs` for an address, and repeats its request every `againMs`. */
-const waitMs = 5_000;
-const againMs = 200;
+/** The simulated plugin waits up to `addTimeoutMs` for an address, and repeats its request every `retryIntervalMs`. */
+const addTimeoutMs = 5_000;
+const retryIntervalMs = 200;
 
 /**
  * Requests an address from the agent repeatedly, until its block is open on the node or the plugin's wait is over. The
@@ -19,21 +19,21 @@ const againMs = 200;
  */
 export function waitForAddress(node: Machine, name: string, requested: Cidr): void {
   const { cluster } = node;
-  const untilMs = cluster.nowMs + waitMs;
+  const untilMs = cluster.nowMs + addTimeoutMs;
   const sendRequest = (): void => {
     const pool = node.state?.pools.get(name);
     if (pool === undefined || cluster.nowMs >= untilMs) return;
     const block = formatPrefix(blockOf(bookPool(pool), prefixOf(requested)));
     if (node.state?.blocks.get(blockKey(name, block))?.phase === 'open') return;
     node.take({ type: 'wanted', pool: name, requested });
-    cluster.after(againMs, sendRequest);
+    cluster.after(retryIntervalMs, sendRequest);
   };
   sendRequest();
 }
 
 /** The runtime of one node starts some containers, with an ADD for each. */
 export const add: FaultEvent = {
-  ...named('add'),
+  ...eventDeclaration('add'),
   hourly: (_, random) => random.scaled(5, 500),
   play(cluster, [pick, count = 1]) {
     const node = nodeAt(cluster, pick);
@@ -44,14 +44,14 @@ export const add: FaultEvent = {
 
 /** The runtime of one node stops some containers, with a DEL for each. */
 export const del: FaultEvent = {
-  ...named('del'),
+  ...eventDeclaration('del'),
   hourly: (_, random) => random.scaled(5, 500),
-  play(cluster, [pick, which = 0, count = 1]) {
+  play(cluster, [pick, containerPick = 0, count = 1]) {
     const node = nodeAt(cluster, pick);
     const { containers } = node;
     const before = containers.running.length;
     if (before === 0) return undefined;
-    for (let each = 0; each < count; each += 1) containers.del(which);
+    for (let each = 0; each < count; each += 1) containers.del(containerPick);
     return `${node.name} stops ${before - containers.running.length} containers`;
   },
 };
@@ -61,33 +61,33 @@ export const workloadEvents: readonly FaultEvent[] = [add, del];
 
 /** The runtime repeats the ADD of a running container. */
 export const addAgain: FaultEvent = {
-  ...named('addAgain'),
+  ...eventDeclaration('addAgain'),
   hourly: () => 10,
-  play(cluster, [pick, which = 0]) {
+  play(cluster, [pick, containerPick = 0]) {
     const node = nodeAt(cluster, pick);
-    node.containers.addAgain(which);
+    node.containers.addAgain(containerPick);
     return `${node.name} repeats an ADD`;
   },
 };
 
 /** The runtime repeats the DEL of a stopped container. */
 export const delAgain: FaultEvent = {
-  ...named('delAgain'),
+  ...eventDeclaration('delAgain'),
   hourly: () => 10,
-  play(cluster, [pick, which = 0]) {
+  play(cluster, [pick, containerPick = 0]) {
     const node = nodeAt(cluster, pick);
-    node.containers.delAgain(which);
+    node.containers.delAgain(containerPick);
     return `${node.name} repeats a DEL`;
   },
 };
 
 /** A container is stopped and started under another id. */
 export const retry: FaultEvent = {
-  ...named('retry'),
+  ...eventDeclaration('retry'),
   hourly: () => 10,
-  play(cluster, [pick, which = 0]) {
+  play(cluster, [pick, containerPick = 0]) {
     const node = nodeAt(cluster, pick);
-    node.containers.retry(which);
+    node.containers.retry(containerPick);
     return `${node.name} starts a container again under a new id`;
   },
 };
@@ -96,7 +96,7 @@ export const retry: FaultEvent = {
  * Starts several hundred containers on one node, and stops them minutes later. The node gets space from several donors,
  * and can then grant adjacent pieces that have different records.
  */
-export const surge: FaultEvent = fault('surge', (cluster, [pick, count = 1, lastsMs = 0]) => {
+export const surge: FaultEvent = defineFault('surge', (cluster, [pick, count = 1, lastsMs = 0]) => {
   const node = nodeAt(cluster, pick);
   const { containers } = node;
   for (let each = 0; each < count; each += 1) containers.add();
@@ -107,23 +107,27 @@ export const surge: FaultEvent = fault('surge', (cluster, [pick, count = 1, last
 });
 
 /** A container requests a specific address, in a block of any node. */
-export const seek: FaultEvent = fault('seek', (cluster, [pick, other = 0, which = 0]) => {
-  const node = nodeAt(cluster, pick);
-  const isUpgraded = (node.featureLevel ?? 0) >= partialReclaimLevel;
-  // In half of the events, request an address of a disconnected node, if there is one, so that its guardians must
-  // reclaim the block.
-  const absent = cluster.nodes.filter(
-    (each) => each !== node && !cluster.links.areLinked(node, each),
-  );
-  const aimed = isUpgraded && other % 2 === 0 ? absent[(other / 2) % absent.length] : undefined;
-  const holdings = containerHoldings(aimed ?? nodeAt(cluster, other));
-  const there = holdings[which % Math.max(1, holdings.length)];
-  if (!node.isUp || there === undefined) return undefined;
-  const { family, value } = prefixOf(there.prefix);
-  const requested = formatPrefix({ family, value, length: bitsOf(family) });
-  // A node of an earlier release gets one request: its agent does not repeat it, and its plugin gives up after a
-  // second.
-  if (isUpgraded) waitForAddress(node, there.pool, requested);
-  else node.take({ type: 'wanted', pool: there.pool, requested });
-  return `${node.name} needs ${requested}`;
-});
+export const requestAddressEvent: FaultEvent = defineFault(
+  'seek',
+  (cluster, [pick, other = 0, holdingPick = 0]) => {
+    const node = nodeAt(cluster, pick);
+    const isUpgraded = (node.featureLevel ?? 0) >= partialReclaimLevel;
+    // In half of the events, request an address of a disconnected node, if there is one, so that its guardians must
+    // reclaim the block.
+    const disconnected = cluster.nodes.filter(
+      (each) => each !== node && !cluster.links.areLinked(node, each),
+    );
+    const disconnectedOwner =
+      isUpgraded && other % 2 === 0 ? disconnected[(other / 2) % disconnected.length] : undefined;
+    const holdings = containerHoldings(disconnectedOwner ?? nodeAt(cluster, other));
+    const holding = holdings[holdingPick % Math.max(1, holdings.length)];
+    if (!node.isUp || holding === undefined) return undefined;
+    const { family, value } = prefixOf(holding.prefix);
+    const requested = formatPrefix({ family, value, length: bitsOf(family) });
+    // A node of an earlier release gets one request: its agent does not repeat it, and its plugin gives up after a
+    // second.
+    if (isUpgraded) waitForAddress(node, holding.pool, requested);
+    else node.take({ type: 'wanted', pool: holding.pool, requested });
+    return `${node.name} needs ${requested}`;
+  },
+);

@@ -2,11 +2,11 @@
 import { firstEstate } from '../../estate/index.ts';
 import type { FaultEvent, Machine } from '../contract/index.ts';
 import { allowGoBack } from '../truth/index.ts';
-import { fault } from './define.ts';
+import { defineFault } from './define.ts';
 import { nodeAt } from './pick.ts';
 
 /** The database of one node refuses every write for a while. */
-export const diskFull: FaultEvent = fault('diskFull', (cluster, [pick, lastsMs = 0]) => {
+export const diskFull: FaultEvent = defineFault('diskFull', (cluster, [pick, lastsMs = 0]) => {
   const node = nodeAt(cluster, pick);
   node.disk.isFull = true;
   cluster.after(lastsMs, () => {
@@ -16,8 +16,8 @@ export const diskFull: FaultEvent = fault('diskFull', (cluster, [pick, lastsMs =
 });
 
 /** Rolls the disk back by some register writes, and restarts the agent. Containers keep running. */
-function goBack(name: 'rollback' | 'lostWrite'): FaultEvent {
-  return fault(name, (cluster, [pick, writes = 1]) => {
+function rollbackEvent(name: 'rollback' | 'lostWrite'): FaultEvent {
+  return defineFault(name, (cluster, [pick, writes = 1]) => {
     const node = nodeAt(cluster, pick);
     node.crash(name, false);
     node.disk.rollBack(writes);
@@ -29,31 +29,34 @@ function goBack(name: 'rollback' | 'lostWrite'): FaultEvent {
   });
 }
 
-/** Like `goBack`, but only in cases that guardians are documented to survive, so all invariants still apply. */
-export function goBackGuarded(name: 'restore' | 'lostTail', allow: typeof allowGoBack): FaultEvent {
-  return fault(name, (cluster, [pick, writes = 1]) => {
+/** Like `rollbackEvent`, but only in cases that guardians are documented to survive, so all invariants still apply. */
+export function guardedRollbackEvent(
+  name: 'restore' | 'lostTail',
+  allow: typeof allowGoBack,
+): FaultEvent {
+  return defineFault(name, (cluster, [pick, writes = 1]) => {
     const node = nodeAt(cluster, pick);
-    const lost = Math.min(writes, node.disk.guardedWrites);
-    if (node.isGone || lost === 0 || !allow(cluster, node, lost)) return undefined;
-    backTo(node, name, lost);
+    const lostWrites = Math.min(writes, node.disk.guardedWrites);
+    if (node.isGone || lostWrites === 0 || !allow(cluster, node, lostWrites)) return undefined;
+    rollBackAndRestart(node, name, lostWrites);
     // Half of the restores copy files, which the agent recognizes. The others are disk images.
     if (name === 'restore' && writes % 2 === 1) node.disk.isCopied = true;
-    return `${node.name} restarts on the state of ${lost} writes ago`;
+    return `${node.name} restarts on the state of ${lostWrites} writes ago`;
   });
 }
 
 /** A guardian restarts with an earlier database, from any time since its own register has had guardians. */
-export const restore: FaultEvent = goBackGuarded('restore', allowGoBack);
+export const restore: FaultEvent = guardedRollbackEvent('restore', allowGoBack);
 /** The disk of a guardian lost the last writes that it had confirmed. */
-export const lostTail: FaultEvent = goBackGuarded('lostTail', allowGoBack);
+export const lostTail: FaultEvent = guardedRollbackEvent('lostTail', allowGoBack);
 
 /** A restart on any earlier state of the database. */
-export const rollback: FaultEvent = goBack('rollback');
+export const rollback: FaultEvent = rollbackEvent('rollback');
 /** The disk lost the last writes that it had confirmed. */
-export const lostWrite: FaultEvent = goBack('lostWrite');
+export const lostWrite: FaultEvent = rollbackEvent('lostWrite');
 
 /** The node restarts with its key and an empty database. */
-export const wipe: FaultEvent = fault('wipe', (cluster, [pick]) => {
+export const wipe: FaultEvent = defineFault('wipe', (cluster, [pick]) => {
   const node = nodeAt(cluster, pick);
   node.crash('wipe', false);
   const store = `${node.disk.storeId}+`;
@@ -67,7 +70,7 @@ export const wipe: FaultEvent = fault('wipe', (cluster, [pick]) => {
 });
 
 /** A copy of a whole machine runs beside it, with the same key and state. */
-export const clone: FaultEvent = fault('clone', (cluster, [pick]) => {
+export const clone: FaultEvent = defineFault('clone', (cluster, [pick]) => {
   const node = nodeAt(cluster, pick);
   cluster.liars.add(node.member);
   const copy = cluster.place(node.signer, node.disk.copy());
@@ -76,7 +79,7 @@ export const clone: FaultEvent = fault('clone', (cluster, [pick]) => {
 });
 
 /** Kills the agent, rolls its disk back by this many writes, and restarts it. */
-export function backTo(node: Machine, name: string, writes: number): void {
+export function rollBackAndRestart(node: Machine, name: string, writes: number): void {
   node.crash(name, false);
   node.disk.rollBack(writes);
   node.memory.forget();

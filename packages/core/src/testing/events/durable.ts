@@ -4,10 +4,12 @@
  */
 import type { FaultEvent } from '../contract/index.ts';
 
-type Declared = Required<Pick<FaultEvent, 'name' | 'args'>>;
+type EventDeclaration = Required<Pick<FaultEvent, 'name' | 'args'>>;
 
 /** The declarations of the events for durable addresses, by event name. */
-export const durableEvents: Readonly<Record<'durableNames' | 'removeDurableHolder', Declared>> = {
+export const durableEvents: Readonly<
+  Record<'durableNames' | 'removeDurableHolder', EventDeclaration>
+> = {
   durableNames: {
     name: 'durableNames',
     args: [

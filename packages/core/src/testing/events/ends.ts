@@ -6,33 +6,37 @@ import type { FaultEvent, Machine, World } from '../contract/index.ts';
 import { bury } from '../machine/index.ts';
 import { isForgetPending } from '../machine/internal.ts';
 import { canLose, isOff } from '../truth/index.ts';
-import { fault } from './define.ts';
+import { defineFault } from './define.ts';
 import { nodeAt } from './pick.ts';
 
 /** The smallest cluster whose registers have guardians. */
-export const fewest = 3;
+export const minGuardedNodes = 3;
 
 /**
  * A machine fails permanently, with its disk and containers. Skipped if a register would lose its quorum, and so need a
  * force-forget.
  */
-export const die: FaultEvent = fault('die', (cluster, [pick]) => {
+export const die: FaultEvent = defineFault('die', (cluster, [pick]) => {
   const node = nodeAt(cluster, pick);
-  const left = cluster.nodes.filter((each) => each !== node && !each.isGone);
+  const survivors = cluster.nodes.filter((each) => each !== node && !each.isGone);
   const isGuarded = cluster.registers.setsOf(node.member).length > 0;
-  if (node.isGone || left.length < fewest || !isGuarded) return undefined;
+  if (node.isGone || survivors.length < minGuardedNodes || !isGuarded) return undefined;
   if (!canLose(cluster, node)) return undefined;
   bury(node, 'die');
   return `${node.name} is gone for good`;
 });
 
 /** Builds an event in which an operator tells a node to leave. The machine is switched off once the node has left. */
-function leaving(name: 'leave' | 'leaveLive', prepare: (node: Machine) => void): FaultEvent {
-  return fault(name, (cluster, [pick]) => {
+function defineLeaveEvent(
+  name: 'leave' | 'leaveLive',
+  prepare: (node: Machine) => void,
+): FaultEvent {
+  return defineFault(name, (cluster, [pick]) => {
     const node = nodeAt(cluster, pick);
-    const isCopied = cluster.nodesOf(node.member).filter(({ isGone }) => !isGone).length > 1;
-    if (!node.isUp || node.isLeaving || node.pendingLeave || isCopied) return undefined;
-    if (node.state?.quarantined || livingBut(cluster, node) < fewest) return undefined;
+    const isCloned = cluster.nodesOf(node.member).filter(({ isGone }) => !isGone).length > 1;
+    if (!node.isUp || node.isLeaving || node.pendingLeave || isCloned) return undefined;
+    if (node.state?.quarantined || countOtherLiving(cluster, node) < minGuardedNodes)
+      return undefined;
     node.pendingLeave = () => {
       node.pendingLeave = undefined;
       node.isLeaving = true;
@@ -46,30 +50,31 @@ function leaving(name: 'leave' | 'leaveLive', prepare: (node: Machine) => void):
 }
 
 /** The operator stops the node's containers, then makes it leave. */
-export const leave: FaultEvent = leaving('leave', ({ containers }) => {
+export const leave: FaultEvent = defineLeaveEvent('leave', ({ containers }) => {
   while (containers.running.length > 0) containers.del(0);
 });
 
 /** The operator makes the node leave while its containers keep running. */
-export const leaveLive: FaultEvent = leaving('leaveLive', ({ neglect }) => {
+export const leaveWithContainers: FaultEvent = defineLeaveEvent('leaveLive', ({ neglect }) => {
   neglect.keepsContainers = true;
 });
 
 /** A machine fails permanently, even if registers lose their quorum. At least two members remain. */
-export const dieBeyond: FaultEvent = fault('dieBeyond', (cluster, [pick]) => {
+export const dieDespiteQuorum: FaultEvent = defineFault('dieBeyond', (cluster, [pick]) => {
   const node = nodeAt(cluster, pick);
-  if (node.isGone || livingBut(cluster, node) < fewest - 1) return undefined;
+  if (node.isGone || countOtherLiving(cluster, node) < minGuardedNodes - 1) return undefined;
   bury(node, 'dieBeyond');
   return `${node.name} is gone for good, and nobody asked what hangs on it`;
 });
 
 /** An operator force-forgets some or all dead machines. The node refuses if their registers still have a quorum. */
-export const forgetUnsafe: FaultEvent = fault('forgetUnsafe', (cluster, [pick = 0, now]) => {
+export const forgetUnsafe: FaultEvent = defineFault('forgetUnsafe', (cluster, [pick = 0, now]) => {
   const living = cluster.nodes.filter(({ isUp, state }) => isUp && state?.quarantined !== true);
   const heir = living[pick % Math.max(1, living.length)];
   const dead = cluster.nodes.filter(({ member }) => isOff(cluster, member));
-  const named = [...new Set(dead.map(({ member }) => member))];
-  const lost = pick % 2 === 0 ? named : named.slice(pick % Math.max(1, named.length));
+  const deadMembers = [...new Set(dead.map(({ member }) => member))];
+  const lost =
+    pick % 2 === 0 ? deadMembers : deadMembers.slice(pick % Math.max(1, deadMembers.length));
   if (heir === undefined || lost.length === 0) return undefined;
   tellGiveUp(heir, lost, now === 1);
   return `${heir.name} is told to give up ${lost.join(', ')}`;
@@ -87,12 +92,12 @@ export function tellGiveUp(heir: Machine, lost: readonly string[], now: boolean 
 }
 
 /** An operator forgets a dead machine. */
-export const forget: FaultEvent = fault('forget', (cluster, [pick, which = 0, now]) => {
+export const forget: FaultEvent = defineFault('forget', (cluster, [pick, targetPick = 0, now]) => {
   const dead = cluster.nodes.filter(({ member }) => isOff(cluster, member));
-  const target = dead[which % Math.max(1, dead.length)];
+  const target = dead[targetPick % Math.max(1, dead.length)];
   const node = nodeAt(cluster, pick);
   if (target === undefined || !node.isUp) return undefined;
-  tellForget(node, target.member, now === 1, releases(node, target));
+  tellForget(node, target.member, now === 1, shouldReleaseDurable(node, target));
   return `${node.name} is told that ${target.name} is gone`;
 });
 
@@ -100,26 +105,31 @@ export const forget: FaultEvent = fault('forget', (cluster, [pick, which = 0, no
  * An operator forgets a machine that still runs, and is only unreachable from the node that gets the command. The
  * machine is switched off when it reports that it was forgotten.
  */
-export const wrongForget: FaultEvent = fault('wrongForget', (cluster, [pick, which, now]) => {
-  const node = nodeAt(cluster, pick);
-  const target = nodeAt(cluster, which);
-  const { member } = target;
-  if (!node.isUp || node.state?.quarantined || node.member === member) return undefined;
-  if (node.state?.peers.get(member)?.connected !== false) return undefined;
-  const isKnown = node.replica?.members.has(member) && !node.replica.registers.isGone(member);
-  const isAlone = cluster.nodesOf(member).length === 1 && target.isUp && !target.isLeaving;
-  if (!isKnown || !isAlone || livingBut(cluster, target) < fewest) return undefined;
-  if (!canLose(cluster, target)) return undefined;
-  cluster.wronglyForgotten.add(member);
-  tellForget(node, member, now === 1, releases(node, target));
-  return `${node.name} is told that ${target.name} is gone, which lives`;
-});
+export const wrongForget: FaultEvent = defineFault(
+  'wrongForget',
+  (cluster, [pick, targetPick, now]) => {
+    const node = nodeAt(cluster, pick);
+    const target = nodeAt(cluster, targetPick);
+    const { member } = target;
+    if (!node.isUp || node.state?.quarantined || node.member === member) return undefined;
+    if (node.state?.peers.get(member)?.connected !== false) return undefined;
+    const isKnown = node.replica?.members.has(member) && !node.replica.registers.isGone(member);
+    const isSoleRunningCopy =
+      cluster.nodesOf(member).length === 1 && target.isUp && !target.isLeaving;
+    if (!isKnown || !isSoleRunningCopy || countOtherLiving(cluster, target) < minGuardedNodes)
+      return undefined;
+    if (!canLose(cluster, target)) return undefined;
+    cluster.wronglyForgotten.add(member);
+    tellForget(node, member, now === 1, shouldReleaseDurable(node, target));
+    return `${node.name} is told that ${target.name} is gone, which lives`;
+  },
+);
 
 /**
  * True if the simulated operator releases the target's durable addresses. It does so for every fourth machine, and
  * whenever no member can inherit them.
  */
-function releases({ replica }: Machine, target: Machine): boolean {
+function shouldReleaseDurable({ replica }: Machine, target: Machine): boolean {
   return target.index % 4 === 3 || !replica || !isDurableInheritable({ replica });
 }
 
@@ -131,20 +141,20 @@ export function tellForget(
   releasesDurable: boolean = true,
 ): void {
   const { replica, cluster } = node;
-  const counts = replica?.admissions.mayOrder(node.member) === true;
-  const order = counts ? {} : { order: cluster.replicas.order(member) };
+  const mayOrder = replica?.admissions.mayOrder(node.member) === true;
+  const order = mayOrder ? {} : { order: cluster.replicas.order(member) };
   const [releaseDurable] = releasesDurable ? cluster.registers.of(member).map(durableCount) : [];
   node.take({ type: 'forget', member, now, releaseDurable, ...order });
 }
 
 /** The number of other members that are alive and not leaving. */
-function livingBut({ nodes }: World, { member }: Machine): number {
+function countOtherLiving({ nodes }: World, { member }: Machine): number {
   const others = nodes.filter((each) => !each.isGone && !each.isLeaving && !each.pendingLeave);
   return new Set(others.map((each) => each.member).filter((each) => each !== member)).size;
 }
 
 /** True for a node that must not allocate: it was forgotten, has left, or is in quarantine. */
-function hasEnded({ state }: Machine): boolean {
+function mustNotAllocate({ state }: Machine): boolean {
   return state?.quarantined === true || state?.hasLeft === true;
 }
 
@@ -152,49 +162,52 @@ function hasEnded({ state }: Machine): boolean {
  * A machine stays on after it was forgotten, has left or was quarantined. Its agent restarts, with or without its run
  * directory, and its runtime keeps starting containers.
  */
-export const linger: FaultEvent = fault(
+export const runAfterRemoval: FaultEvent = defineFault(
   'linger',
-  (cluster, [pick, downMs = 0, wipes, adds = 0]) => {
+  (cluster, [pick, downMs = 0, keepsRunDir, containerCount = 0]) => {
     const node = nodeAt(cluster, pick);
     if (node.isGone || node.neglect.isLeftOn) {
-      if (node.isGone || !node.isUp || !hasEnded(node)) return undefined;
+      if (node.isGone || !node.isUp || !mustNotAllocate(node)) return undefined;
     }
     node.neglect.isLeftOn = true;
     node.neglect.keepsContainers = true;
-    if (!node.isUp || !hasEnded(node)) return `nobody will switch ${node.name} off`;
+    if (!node.isUp || !mustNotAllocate(node)) return `nobody will switch ${node.name} off`;
     node.crash('linger', false);
-    if (wipes === 0) {
+    if (keepsRunDir === 0) {
       cluster.tried.add('wipeRun');
       node.run.wipe();
       node.containers.isWiped = true;
     }
-    for (let count = 0; count < adds; count += 1) node.containers.add();
+    for (let count = 0; count < containerCount; count += 1) node.containers.add();
     cluster.after(downMs, () => {
       node.start();
-      for (let count = 0; count <= adds; count += 1) node.containers.add();
+      for (let count = 0; count <= containerCount; count += 1) node.containers.add();
     });
-    return `${node.name}, which has ended, restarts${wipes === 0 ? ' on an empty run directory' : ''}`;
+    return `${node.name}, which has ended, restarts${keepsRunDir === 0 ? ' on an empty run directory' : ''}`;
   },
 );
 
 /** A machine that was presumed dead is switched on again, with its disk intact and no containers. */
-export const revive: FaultEvent = fault('revive', (cluster, [pick, , , adds = 0]) => {
-  // Skip revoked machines: members reject them, so they could never catch up.
-  const off = cluster.nodes.filter(
-    ({ buriedBy }) => buriedBy !== undefined && buriedBy !== 'revoke',
-  );
-  const node = off[(pick ?? 0) % Math.max(1, off.length)];
-  // Do not restart a stopped clone, because that would amount to another `clone` fault.
-  if (node === undefined || cluster.nodesOf(node.member)[0] !== node) return undefined;
-  node.buriedBy = undefined;
-  node.isGone = false;
-  node.isDead = false;
-  node.neglect.isLeftOn = true;
-  node.neglect.keepsContainers = true;
-  cluster.returned.add(node.member);
-  // A `forget` that has not finished now applies to a running node, and succeeds if that loses contact with its guardians.
-  if (isForgetPending(cluster, node.member)) cluster.wronglyForgotten.add(node.member);
-  node.start();
-  for (let count = 0; count <= adds; count += 1) node.containers.add();
-  return `${node.name} is switched on again`;
-});
+export const revive: FaultEvent = defineFault(
+  'revive',
+  (cluster, [pick, , , containerCount = 0]) => {
+    // Skip revoked machines: members reject them, so they could never catch up.
+    const poweredOff = cluster.nodes.filter(
+      ({ buriedBy }) => buriedBy !== undefined && buriedBy !== 'revoke',
+    );
+    const node = poweredOff[(pick ?? 0) % Math.max(1, poweredOff.length)];
+    // Do not restart a stopped clone, because that would amount to another `clone` fault.
+    if (node === undefined || cluster.nodesOf(node.member)[0] !== node) return undefined;
+    node.buriedBy = undefined;
+    node.isGone = false;
+    node.isDead = false;
+    node.neglect.isLeftOn = true;
+    node.neglect.keepsContainers = true;
+    cluster.returned.add(node.member);
+    // A `forget` that has not finished now applies to a running node, and succeeds if that loses contact with its guardians.
+    if (isForgetPending(cluster, node.member)) cluster.wronglyForgotten.add(node.member);
+    node.start();
+    for (let count = 0; count <= containerCount; count += 1) node.containers.add();
+    return `${node.name} is switched on again`;
+  },
+);

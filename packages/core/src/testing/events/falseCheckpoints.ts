@@ -23,11 +23,15 @@ import { maxLogs } from '../../replica/limits.ts';
 import type { Update } from '../../replica/types.ts';
 import { encodeVector } from '../../replica/wire.ts';
 import type { FaultEvent, Machine, World } from '../contract/index.ts';
-import { fault } from './define.ts';
+import { defineFault } from './define.ts';
 import { nodeAt } from './pick.ts';
 
 /** An update that publishes these entries in a new log of the attacker. */
-export function inNewLog(attacker: Machine, log: string, entries: readonly SignedEntry[]): Update {
+export function publishInNewLog(
+  attacker: Machine,
+  log: string,
+  entries: readonly SignedEntry[],
+): Update {
   const { replicas } = attacker.cluster;
   const replica = replicas.empty(attacker.signer, log);
   for (const update of replicas.birth(attacker.signer, log)) replica.receive(update);
@@ -58,7 +62,7 @@ export function propose(
     ...(signs === 'vote' ? [signVote(signer, network, choice)] : []),
   ];
   cluster.checkpoints?.liars.add(member);
-  const update = inNewLog(attacker, `lies-${round}-${choice.id.slice(0, 8)}`, entries);
+  const update = publishInNewLog(attacker, `lies-${round}-${choice.id.slice(0, 8)}`, entries);
   for (const target of targets) target.take({ type: 'gossip', from: member, update });
 }
 
@@ -66,22 +70,22 @@ export function propose(
  * Falsifies one part of a checkpoint, selected by `kind`: an owner, a voter, a tombstone or an entry. The result may
  * equal the original.
  */
-export function falsified(base: Base, attacker: Machine, kind: number): Base {
+export function falsifyCheckpoint(base: Base, attacker: Machine, kind: number): Base {
   const { records, voters, tombstones, entries } = base;
   const other = voters.findLast((member) => member !== attacker.member) ?? '';
-  const stolen = records.find(({ owner }) => owner !== attacker.member);
-  const dropped = [...entries.keys()][(kind >> 2) % entries.size];
-  const rows: readonly Partial<Base>[] = [
+  const stolenRecord = records.find(({ owner }) => owner !== attacker.member);
+  const droppedEntryId = [...entries.keys()][(kind >> 2) % entries.size];
+  const falsifications: readonly Partial<Base>[] = [
     {
       records: records.map((each) =>
-        each === stolen ? { ...each, owner: attacker.member } : each,
+        each === stolenRecord ? { ...each, owner: attacker.member } : each,
       ),
     },
     { voters: voters.filter((member) => member !== other) },
     { tombstones: tombstones.size > 0 ? new Tombstones() : tombstones.with([other]) },
-    { entries: new Map([...entries].filter(([id]) => id !== dropped)) },
+    { entries: new Map([...entries].filter(([id]) => id !== droppedEntryId)) },
   ];
-  const forgedBase = { ...base, ...rows[kind % rows.length] };
+  const forgedBase = { ...base, ...falsifications[kind % falsifications.length] };
   if (baseId(forgedBase) !== baseId(base))
     attacker.cluster.checkpoints?.forged.add(baseId(forgedBase));
   return forgedBase;
@@ -89,35 +93,35 @@ export function falsified(base: Base, attacker: Machine, kind: number): Base {
 
 /**
  * Makes `attacker` send `target` a forged checkpoint in which `attacker` owns all space. Its votes are signed by `attacker` and
- * `helpers`. It includes an admission for each helper that is not a voter in the real content, `truth`.
+ * `accomplices`. It includes an admission for each helper that is not a voter in the real content, `realBase`.
  */
-export function offer(
+export function offerForgedCheckpoint(
   attacker: Machine,
   target: Machine,
-  truth: Base,
-  helpers: readonly Signer[],
+  realBase: Base,
+  accomplices: readonly Signer[],
 ): void {
   const { cluster, signer, member } = attacker;
-  const { network, generation } = truth;
-  const signers = [signer, ...helpers];
-  const admissions = helpers
-    .filter((each) => !truth.voters.includes(each.member))
+  const { network, generation } = realBase;
+  const signers = [signer, ...accomplices];
+  const admissions = accomplices
+    .filter((each) => !realBase.voters.includes(each.member))
     .map((each) => {
       const body = { network, member: each.member, sequence: 1, salt: cluster.genesis.nonce };
       return signAdmission(signer, { ...body, role: 'member' });
     });
   const base = {
-    ...truth,
-    records: truth.records.map((each) => ({ ...each, owner: member })),
+    ...realBase,
+    records: realBase.records.map((each) => ({ ...each, owner: member })),
     voters: signers.map((each) => each.member).sort(),
     entries: new Map([
-      ...truth.entries,
+      ...realBase.entries,
       ...admissions.map((each) => [entryId(each), each] as const),
     ]),
   };
-  const { id, bytes } = buildCheckpoint(base, 1, votesOn(base, signers));
+  const { id, bytes } = buildCheckpoint(base, 1, signVotes(base, signers));
   cluster.checkpoints?.forged.add(id);
-  report(attacker, target, generation, id);
+  announceCheckpoint(attacker, target, generation, id);
   deliverMessage(attacker, target, {
     type: 'checkpointPart',
     id,
@@ -127,13 +131,18 @@ export function offer(
   });
 }
 
-function votesOn(base: Base, signers: readonly Signer[]): ReadonlyMap<string, Uint8Array> {
+function signVotes(base: Base, signers: readonly Signer[]): ReadonlyMap<string, Uint8Array> {
   const choice = { generation: base.generation, round: 1, id: baseId(base) };
   const bytes = voteBytes(base.network, choice);
   return new Map(signers.map((signer) => [signer.member, signer.sign(bytes)]));
 }
 
-function report(attacker: Machine, target: Machine, generation: number, id: string): void {
+function announceCheckpoint(
+  attacker: Machine,
+  target: Machine,
+  generation: number,
+  id: string,
+): void {
   const proof = attacker.replica?.admissions.proofOf(attacker.member) ?? [];
   deliverMessage(attacker, target, { type: 'checkpoint', generation, id, proof });
 }
@@ -161,20 +170,25 @@ function nextRound({ replica }: Machine): number {
 }
 
 /** A member proposes a checkpoint in which one item, such as an owner, is false. */
-export const falseProposal: FaultEvent = fault('falseProposal', (cluster, [pick, , kind = 0]) => {
-  const attacker = pickAttacker(cluster, pick);
-  const base = nextBase(attacker);
-  if (base === undefined || base.voters.length < minVoters) return undefined;
-  const targets = cluster.links.peersOf(attacker);
-  propose(attacker, targets, falsified(base, attacker, kind), { round: nextRound(attacker) });
-  return `${attacker.name} proposes a false base for checkpoint ${base.generation}`;
-});
+export const falseProposal: FaultEvent = defineFault(
+  'falseProposal',
+  (cluster, [pick, , kind = 0]) => {
+    const attacker = pickAttacker(cluster, pick);
+    const base = nextBase(attacker);
+    if (base === undefined || base.voters.length < minVoters) return undefined;
+    const targets = cluster.links.peersOf(attacker);
+    propose(attacker, targets, falsifyCheckpoint(base, attacker, kind), {
+      round: nextRound(attacker),
+    });
+    return `${attacker.name} proposes a false base for checkpoint ${base.generation}`;
+  },
+);
 
 /**
  * A member proposes two valid checkpoints in one round, each to some peers, and votes for both. Skipped with three
  * voters, which do not tolerate that.
  */
-export const voteTwice: FaultEvent = fault('voteTwice', (cluster, [pick, , sides = 0]) => {
+export const voteTwice: FaultEvent = defineFault('voteTwice', (cluster, [pick, , sideMask = 0]) => {
   const attacker = pickAttacker(cluster, pick);
   const one = nextBase(attacker);
   if (one === undefined || one.voters.length <= minVoters) return undefined;
@@ -183,12 +197,18 @@ export const voteTwice: FaultEvent = fault('voteTwice', (cluster, [pick, , sides
   if (one.logs.filter(({ publisher }) => publisher === attacker.member).length >= maxLogs - 8)
     return undefined;
   const round = nextRound(attacker);
-  const isFirst = ({ index }: Machine): boolean => ((sides >> (index % 10)) & 1) === 1;
+  const isFirst = ({ index }: Machine): boolean => ((sideMask >> (index % 10)) & 1) === 1;
   const peers = cluster.links.peersOf(attacker);
   // One extra entry makes the second checkpoint differ from the first.
   const { network } = one;
-  const filler = signSupport(attacker.signer, network, { generation: 0, round, id: baseId(one) });
-  const update = inNewLog(attacker, `filler-${round}-${baseId(one).slice(0, 8)}`, [filler]);
+  const fillerEntry = signSupport(attacker.signer, network, {
+    generation: 0,
+    round,
+    id: baseId(one),
+  });
+  const update = publishInNewLog(attacker, `filler-${round}-${baseId(one).slice(0, 8)}`, [
+    fillerEntry,
+  ]);
   for (const node of [attacker, ...peers])
     node.take({ type: 'gossip', from: attacker.member, update });
   const other = nextBase(attacker) ?? one;
@@ -199,7 +219,7 @@ export const voteTwice: FaultEvent = fault('voteTwice', (cluster, [pick, , sides
 });
 
 /** How long a Byzantine member keeps offering its false checkpoint, in milliseconds. */
-const offerMs = 60_000;
+const offerDurationMs = 60_000;
 
 /**
  * True if the first machine could make the second accept a false checkpoint. It is a documented limit that a founder or
@@ -213,21 +233,29 @@ function couldDeceive({ member, cluster }: Machine, { state, replica }: Machine)
 }
 
 /** A member offers a false checkpoint that it has signed with two keys of its own. It prefers a node that is behind or joining. */
-export const falseCheckpoint: FaultEvent = fault(
+export const falseCheckpoint: FaultEvent = defineFault(
   'falseCheckpoint',
-  (cluster, [pick, which = 0, kind = 0]) => {
+  (cluster, [pick, targetPick = 0, kind = 0]) => {
     const attacker = nodeAt(cluster, pick);
-    const truth = nextBase(attacker);
-    if (truth === undefined) return undefined;
+    const realBase = nextBase(attacker);
+    if (realBase === undefined) return undefined;
     const peers = cluster.links.peersOf(attacker).filter((node) => !couldDeceive(attacker, node));
-    const behind = peers.find(({ replica }) => (replica?.checkpoint?.id ?? '') !== truth.parent);
-    const target = behind ?? peers[which % peers.length];
+    const laggingPeer = peers.find(
+      ({ replica }) => (replica?.checkpoint?.id ?? '') !== realBase.parent,
+    );
+    const target = laggingPeer ?? peers[targetPick % peers.length];
     if (target === undefined || target.member === attacker.member) return undefined;
     const keys = ['a', 'b'].map((name) => fakeSigner(`${attacker.member}-key-${name}`));
-    offer(attacker, target, { ...truth, generation: truth.generation + (kind % 2) * 1_000 }, keys);
-    cluster.after(offerMs, () => {
+    offerForgedCheckpoint(
+      attacker,
+      target,
+      { ...realBase, generation: realBase.generation + (kind % 2) * 1_000 },
+      keys,
+    );
+    cluster.after(offerDurationMs, () => {
       const { generation = 0, id = '' } = attacker.replica?.checkpoint ?? {};
-      if (cluster.links.areLinked(attacker, target)) report(attacker, target, generation, id);
+      if (cluster.links.areLinked(attacker, target))
+        announceCheckpoint(attacker, target, generation, id);
     });
     return `${attacker.name} offers ${target.name} a false checkpoint`;
   },

@@ -1,4 +1,4 @@
 /** For the other folders of the simulator. Unlike index.ts, this is not a public entry point. */
 
 export { workloadEvents } from './containers.ts';
-export { confirmMove } from './starts.ts';
+export { confirmDisk } from './starts.ts';

@@ -6,10 +6,10 @@ import type { RecordBody } from '../../entries/types.ts';
 import { genesisRecords } from '../../membership/genesis.ts';
 import type { FaultEvent, Machine, World } from '../contract/index.ts';
 import { attack } from './attack.ts';
-import { fault } from './define.ts';
-import { grantsUnderWay, nodeAt } from './pick.ts';
+import { defineFault } from './define.ts';
+import { nodeAt, pendingGrants } from './pick.ts';
 
-const zeros = '0'.repeat(64);
+const zeroHash = '0'.repeat(64);
 
 /** The false message that `kind` selects. */
 function pickFalseMessage(
@@ -26,27 +26,35 @@ function pickFalseMessage(
     { message: { type: 'ack', counter: grantCounter + 1 + (kind % 7) } },
     { message: { type: 'request', pool, length: 0, needed: true, inCounter: grantCounter + 1 } },
     { message: { type: 'request', pool: 'nowhere', length: 0, needed: true, inCounter: 0 } },
-    { message: { type: 'refusal', pool, reason: 'no-reserve', message: 'no', hint }, works: true },
+    {
+      message: { type: 'refusal', pool, reason: 'no-reserve', message: 'no', hint },
+      mayChangeState: true,
+    },
     {
       message: { type: 'refusal', pool, reason: 'rolled-back', message: 'you lie', hint },
-      works: true,
+      mayChangeState: true,
     },
     { message: { type: 'resend', after: 0 } },
     { message: { type: 'resend', after: 1_000_000 } },
-    { message: { type: 'syncHash', hash: zeros } },
+    { message: { type: 'syncHash', hash: zeroHash } },
     {
       message: {
         type: 'syncVector',
-        hash: zeros,
+        hash: zeroHash,
         vector: cluster.replicas.vectorOf(new Map([[1, 1_000]])),
         reply: true,
       },
     },
     {
-      message: { type: 'syncVector', hash: zeros, vector: new Uint8Array([255, 255]), reply: true },
+      message: {
+        type: 'syncVector',
+        hash: zeroHash,
+        vector: new Uint8Array([255, 255]),
+        reply: true,
+      },
     },
     { message: { type: 'syncUpdate', update: new Uint8Array(64), more: true } },
-    { message: { type: 'syncIds', slice: '', ids: [], reply: true }, works: true },
+    { message: { type: 'syncIds', slice: '', ids: [], reply: true }, mayChangeState: true },
   ];
   return falseMessages[kind % falseMessages.length] as FalseMessage;
 }
@@ -54,39 +62,42 @@ function pickFalseMessage(
 interface FalseMessage {
   readonly message: Message;
   /** The target may legitimately act on the message, as on an honest one, so its state is allowed to change. */
-  readonly works?: true;
+  readonly mayChangeState?: true;
 }
 
 /** A member sends another a false message about grant counters, available space or its replicated set. */
-export const falseMessageEvent: FaultEvent = fault('lie', (cluster, [pick, which, kind = 0]) => {
-  const [waiting] = kind % 12 === 0 ? grantsUnderWay(cluster) : [];
-  const attacker = waiting?.to ?? nodeAt(cluster, pick);
-  const target = waiting?.from ?? nodeAt(cluster, which);
-  if (attacker.member === target.member) return undefined;
-  const { message, works } = pickFalseMessage(cluster, attacker, target, kind);
-  const input: Input = { type: 'message', from: attacker.member, message };
-  if (works) target.take(input);
-  else attack(target, input);
-  return `${attacker.name} lies to ${target.name}: ${message.type}`;
-});
+export const falseMessageEvent: FaultEvent = defineFault(
+  'lie',
+  (cluster, [pick, targetPick, kind = 0]) => {
+    const [pendingGrant] = kind % 12 === 0 ? pendingGrants(cluster) : [];
+    const attacker = pendingGrant?.to ?? nodeAt(cluster, pick);
+    const target = pendingGrant?.from ?? nodeAt(cluster, targetPick);
+    if (attacker.member === target.member) return undefined;
+    const { message, mayChangeState } = pickFalseMessage(cluster, attacker, target, kind);
+    const input: Input = { type: 'message', from: attacker.member, message };
+    if (mayChangeState) target.take(input);
+    else attack(target, input);
+    return `${attacker.name} lies to ${target.name}: ${message.type}`;
+  },
+);
 
 /** A node of another cluster contacts this one, with records that are valid in its own cluster. */
-export const initTwice: FaultEvent = fault('initTwice', (cluster, [pick = 0]) => {
+export const otherClusterEvent: FaultEvent = defineFault('initTwice', (cluster, [pick = 0]) => {
   const target = nodeAt(cluster, pick);
   const input = otherClusterInput(cluster, target, pick >> 5);
   attack(target, input);
-  const what = input.type === 'message' ? input.message.type : input.type;
-  return `a node of another cluster sends ${what} to ${target.name}`;
+  const inputType = input.type === 'message' ? input.message.type : input.type;
+  return `a node of another cluster sends ${inputType} to ${target.name}`;
 });
 
 function otherClusterInput(cluster: World, target: Machine, kind: number): Input {
   const from = 'stranger';
-  const network = `sha256:${zeros}`;
+  const network = `sha256:${zeroHash}`;
   const [root] = genesisRecords(cluster.genesis);
-  const theirs = { ...(root as RecordBody), network };
-  const predecessors = [recordId(theirs)];
+  const foreignRoot = { ...(root as RecordBody), network };
+  const predecessors = [recordId(foreignRoot)];
   const body = {
-    ...theirs,
+    ...foreignRoot,
     owner: target.member,
     version: 2,
     predecessors,
@@ -95,9 +106,9 @@ function otherClusterInput(cluster: World, target: Machine, kind: number): Input
   const signer = fakeSigner(from);
   const record = signRecord(signer, body);
   const update = cluster.replicas.published(signer, 'strange', entryId(record), record);
-  const about = { epoch: 0, taken: 0, given: 0 };
+  const counters = { epoch: 0, taken: 0, given: 0 };
   const messages: readonly Message[] = [
-    { type: 'hello', network, bootNonce: 'x', hash: zeros, about },
+    { type: 'hello', network, bootNonce: 'x', hash: zeroHash, about: counters },
     { type: 'grant', record, counter: 1 },
     { type: 'syncUpdate', update, more: false },
     { type: 'ack', counter: 1, update },

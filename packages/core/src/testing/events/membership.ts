@@ -3,8 +3,8 @@ import type { FaultEvent, Machine, World } from '../contract/index.ts';
 import { bury } from '../machine/index.ts';
 import { canLose, isRetiredIn } from '../truth/index.ts';
 import { hasVoidAdmission } from '../truth/internal.ts';
-import { fault } from './define.ts';
-import { fewest } from './ends.ts';
+import { defineFault } from './define.ts';
+import { minGuardedNodes } from './ends.ts';
 import { nodeAt } from './pick.ts';
 
 /** Joins stop at this many living nodes, or at `maxTotalNodes` nodes including dead ones. */
@@ -17,19 +17,27 @@ const joinTimeoutMs = 1_000;
 /**
  * A joining node tries members in turn until a sponsor answers. The first attempts are lost, and the answer is late.
  */
-export const join: FaultEvent = fault('join', (cluster, [pick = 0, lost = 0, lateMs = 0]) => {
-  const living = cluster.nodes.filter(({ isDead }) => !isDead).length;
-  if (living >= maxLivingNodes || cluster.nodes.length >= maxTotalNodes) return undefined;
-  requestJoin(cluster, pick, lost, lateMs);
-  return `somebody asks to join, ${lost} times in vain, and is answered after ${lateMs} ms`;
-});
+export const join: FaultEvent = defineFault(
+  'join',
+  (cluster, [pick = 0, lostRequests = 0, answerDelayMs = 0]) => {
+    const living = cluster.nodes.filter(({ isDead }) => !isDead).length;
+    if (living >= maxLivingNodes || cluster.nodes.length >= maxTotalNodes) return undefined;
+    requestJoin(cluster, pick, lostRequests, answerDelayMs);
+    return `somebody asks to join, ${lostRequests} times in vain, and is answered after ${answerDelayMs} ms`;
+  },
+);
 
-function requestJoin(cluster: World, pick: number, lost: number, lateMs: number): void {
+function requestJoin(
+  cluster: World,
+  pick: number,
+  lostRequests: number,
+  answerDelayMs: number,
+): void {
   const sponsor = nodeAt(cluster, pick);
-  const again = () => requestJoin(cluster, pick + 1, Math.max(0, lost - 1), lateMs);
-  if (lost > 0 || !mayAdmit(sponsor)) return cluster.after(joinTimeoutMs, again);
-  cluster.after(lateMs, () => {
-    if (!mayAdmit(sponsor)) return again();
+  const retry = () => requestJoin(cluster, pick + 1, Math.max(0, lostRequests - 1), answerDelayMs);
+  if (lostRequests > 0 || !mayAdmit(sponsor)) return cluster.after(joinTimeoutMs, retry);
+  cluster.after(answerDelayMs, () => {
+    if (!mayAdmit(sponsor)) return retry();
     const node = cluster.addNode(sponsor);
     node.start();
     if (isRetiredIn(cluster, sponsor.member)) stopIfRejected(node, sponsor);
@@ -53,18 +61,22 @@ function mayAdmit({ isUp, isGone, member, replica }: Machine): boolean {
  * An authority revokes a member whose containers keep running. Members ignore it, so the registers that it guards lose
  * its vote. The machine is switched off later, and keeps its space until it is forgotten.
  */
-export const revoke: FaultEvent = fault('revoke', (cluster, [pick, which, lastsMs = 0]) => {
-  const node = nodeAt(cluster, pick);
-  const teller = nodeAt(cluster, which);
-  const left = cluster.nodes.filter((each) => each.member !== node.member && !each.isGone);
-  const isGuarded = cluster.registers.setsOf(node.member).length > 0;
-  const isAlone = cluster.nodesOf(node.member).length === 1;
-  // The first founder is never revoked.
-  if (node === cluster.nodes[0] || node.isGone || !isAlone || !isGuarded) return undefined;
-  if (left.length < fewest || !left.includes(teller) || !teller.isUp) return undefined;
-  if (!canLose(cluster, node)) return undefined;
-  node.isGone = true;
-  teller.take({ type: 'membership', entries: cluster.replicas.revoke(node.member) });
-  cluster.after(lastsMs, () => bury(node, 'revoke'));
-  return `${node.name} is revoked, and switched off after ${lastsMs} ms`;
-});
+export const revoke: FaultEvent = defineFault(
+  'revoke',
+  (cluster, [pick, commandNodePick, lastsMs = 0]) => {
+    const node = nodeAt(cluster, pick);
+    const commandNode = nodeAt(cluster, commandNodePick);
+    const survivors = cluster.nodes.filter((each) => each.member !== node.member && !each.isGone);
+    const isGuarded = cluster.registers.setsOf(node.member).length > 0;
+    const hasNoClone = cluster.nodesOf(node.member).length === 1;
+    // The first founder is never revoked.
+    if (node === cluster.nodes[0] || node.isGone || !hasNoClone || !isGuarded) return undefined;
+    if (survivors.length < minGuardedNodes || !survivors.includes(commandNode) || !commandNode.isUp)
+      return undefined;
+    if (!canLose(cluster, node)) return undefined;
+    node.isGone = true;
+    commandNode.take({ type: 'membership', entries: cluster.replicas.revoke(node.member) });
+    cluster.after(lastsMs, () => bury(node, 'revoke'));
+    return `${node.name} is revoked, and switched off after ${lastsMs} ms`;
+  },
+);

@@ -14,17 +14,17 @@ import {
 import { must } from '../../result.ts';
 import type { FaultEvent, Machine, World } from '../contract/index.ts';
 import { OldAllocator, type OldMachine } from '../truth/index.ts';
-import { fault } from './define.ts';
+import { defineFault } from './define.ts';
 import { nodeAt } from './pick.ts';
 
 /** A command's poll interval while it waits for confirmation of its step, and the most polls before it fails. */
 const [pollIntervalMs, maxPolls] = [250, 32];
 /** The milliseconds between attempts to release held addresses and, once faults have ended, to finish the migration. */
-const roundMs = 30_000;
+const retryIntervalMs = 30_000;
 
-interface Scene {
+interface MigrationContext {
   readonly cluster: World;
-  readonly old: OldAllocator;
+  readonly oldAllocator: OldAllocator;
   readonly node: Machine;
   /** The old allocator on this node. Undefined if the node never had it. */
   readonly machine: OldMachine | undefined;
@@ -32,154 +32,186 @@ interface Scene {
 }
 
 /** Nodes on which a command is running: an operator runs one at a time on each. */
-const busy = new WeakSet<Machine>();
+const busyNodes = new WeakSet<Machine>();
 
-const deeds: readonly (readonly [string, (scene: Scene) => void])[] = [
-  ['imports', importHere],
-  ['imports', importHere],
-  ['imports', importHere],
-  ['starts old containers', startOld],
-  ['starts old containers', startOld],
-  ['stops old containers', stopOld],
-  ['undoes its import', undoHere],
-  ['has an operator begin the migration', begin],
-  ['has an operator end the migration', end],
-  ['has an operator end the migration', end],
+const migrationActions: readonly (readonly [string, (context: MigrationContext) => void])[] = [
+  ['imports', runImport],
+  ['imports', runImport],
+  ['imports', runImport],
+  ['starts old containers', startOldContainers],
+  ['starts old containers', startOldContainers],
+  ['stops old containers', stopOldContainers],
+  ['undoes its import', undoImport],
+  ['has an operator begin the migration', beginMigration],
+  ['has an operator end the migration', endMigration],
+  ['has an operator end the migration', endMigration],
 ];
 
 /**
  * Takes one step of a migration on one node. The first such event of a run also selects the kind of the old allocator.
  */
-export const migrate: FaultEvent = fault('migrate', (cluster, [which, deed = 0, pick = 0]) => {
-  const old = OldAllocator.of(cluster) ?? appear(cluster, pick % 2 === 1);
-  const node = nodeAt(cluster, which);
-  const [description, does] = deeds[deed % deeds.length] as (typeof deeds)[number];
-  does(sceneOf(cluster, old, node, pick));
-  return `${node.name} ${description}`;
-});
+export const migrate: FaultEvent = defineFault(
+  'migrate',
+  (cluster, [nodePick, actionIndex = 0, pick = 0]) => {
+    const oldAllocator = OldAllocator.of(cluster) ?? startOldAllocator(cluster, pick % 2 === 1);
+    const node = nodeAt(cluster, nodePick);
+    const [description, perform] = migrationActions[
+      actionIndex % migrationActions.length
+    ] as (typeof migrationActions)[number];
+    perform(createContext(cluster, oldAllocator, node, pick));
+    return `${node.name} ${description}`;
+  },
+);
 
-function sceneOf(cluster: World, old: OldAllocator, node: Machine, pick: number): Scene {
-  return { cluster, old, node, machine: old.living.find((each) => each.node === node), pick };
+function createContext(
+  cluster: World,
+  oldAllocator: OldAllocator,
+  node: Machine,
+  pick: number,
+): MigrationContext {
+  return {
+    cluster,
+    oldAllocator,
+    node,
+    machine: oldAllocator.living.find((each) => each.node === node),
+    pick,
+  };
 }
 
-function appear(cluster: World, isShared: boolean): OldAllocator {
-  const old = new OldAllocator(cluster, isShared);
+function startOldAllocator(cluster: World, isShared: boolean): OldAllocator {
+  const oldAllocator = new OldAllocator(cluster, isShared);
   const round = (): void => {
     for (const node of cluster.nodes) {
-      const scene = sceneOf(cluster, old, node, 0);
-      if (cluster.healedAtMs !== undefined) finish(scene);
-      releaseEnded(scene);
+      const context = createContext(cluster, oldAllocator, node, 0);
+      if (cluster.healedAtMs !== undefined) finishMigration(context);
+      releaseStoppedAddresses(context);
     }
-    if (cluster.quiet === undefined) cluster.after(roundMs, round);
+    if (cluster.quiet === undefined) cluster.after(retryIntervalMs, round);
   };
-  cluster.after(roundMs, round);
-  return old;
+  cluster.after(retryIntervalMs, round);
+  return oldAllocator;
 }
 
 /** The agent's view of the migration. Undefined while it cannot take a step. */
-function positionAt({ node: { state, replica, late }, old }: Scene): MigrationFacts | undefined {
+function migrationStateOf({
+  node: { state, replica, late },
+  oldAllocator,
+}: MigrationContext): MigrationFacts | undefined {
   const isIdle =
     state?.booted === true && !state.isInDoubt && !isFencePending(state) && late.size === 0;
   return isIdle && replica !== undefined
-    ? migrationState(state, { replica }, old.pool.name)
+    ? migrationState(state, { replica }, oldAllocator.pool.name)
     : undefined;
 }
 
-function take({ node, old }: Scene, step: FenceStep): void {
-  node.take({ type: 'migration', pool: old.pool.name, step });
+function submitStep({ node, oldAllocator }: MigrationContext, step: FenceStep): void {
+  node.take({ type: 'migration', pool: oldAllocator.pool.name, step });
 }
 
 /**
  * Runs a migration step that fences a range, and continues once the other members have confirmed the fence. A crash of
  * the agent aborts the command.
  */
-function fence(
-  scene: Scene,
+function fenceAndWait(
+  context: MigrationContext,
   step: Extract<FenceStep, { range: unknown }>,
-  confirmed: (position: MigrationFacts) => void,
+  onConfirmed: (position: MigrationFacts) => void,
 ): void {
-  const { node, cluster } = scene;
-  if (busy.has(node) || positionAt(scene) === undefined) return;
+  const { node, cluster } = context;
+  if (busyNodes.has(node) || migrationStateOf(context) === undefined) return;
   const { life } = node;
-  busy.add(node);
-  take(scene, step);
-  const poll = (left: number): void => {
-    const position = positionAt(scene);
+  busyNodes.add(node);
+  submitStep(context, step);
+  const poll = (pollsLeft: number): void => {
+    const position = migrationStateOf(context);
     const isFenced = position !== undefined && coversAll(position.fence?.range ?? [], step.range);
     const isDone = isFenced && unconfirmedMembers(position, step.step === 'undo').length === 0;
-    if (life === node.life && !isDone && left > 0)
-      return cluster.after(pollIntervalMs, () => poll(left - 1));
-    busy.delete(node);
-    if (life === node.life && isDone) confirmed(position);
+    if (life === node.life && !isDone && pollsLeft > 0)
+      return cluster.after(pollIntervalMs, () => poll(pollsLeft - 1));
+    busyNodes.delete(node);
+    if (life === node.life && isDone) onConfirmed(position);
   };
   cluster.after(pollIntervalMs, () => poll(maxPolls));
 }
 
-function importHere(scene: Scene): void {
-  const { old, machine } = scene;
-  if (machine?.isRunning !== true && positionAt(scene)?.fence?.state !== 'open') return;
+function runImport(context: MigrationContext): void {
+  const { oldAllocator, machine } = context;
+  if (machine?.isRunning !== true && migrationStateOf(context)?.fence?.state !== 'open') return;
   if (machine === undefined) {
-    take(scene, { step: 'imported', own: [], held: [] });
+    submitStep(context, { step: 'imported', own: [], held: [] });
     return;
   }
   const range = [machine.range];
-  fence(scene, { step: 'begin', range, isPartial: !old.isShared, isImport: true }, () => {
-    old.isGuarded = true;
-    machine.isRunning = false;
-    take(scene, { step: 'imported', own: old.isShared ? [] : range, held: heldBy(scene) });
-  });
+  fenceAndWait(
+    context,
+    { step: 'begin', range, isPartial: !oldAllocator.isShared, isImport: true },
+    () => {
+      oldAllocator.isGuarded = true;
+      machine.isRunning = false;
+      submitStep(context, {
+        step: 'imported',
+        own: oldAllocator.isShared ? [] : range,
+        held: oldContainerAddresses(context),
+      });
+    },
+  );
 }
 
-function undoHere(scene: Scene): void {
-  const { machine } = scene;
+function undoImport(context: MigrationContext): void {
+  const { machine } = context;
   if (machine === undefined || machine.isRunning) return;
-  fence(scene, { step: 'undo', range: [machine.range] }, ({ fence: now, self }) => {
-    if (now?.statements.get(self)?.stage === 'returned') machine.isRunning = true;
-  });
+  fenceAndWait(
+    context,
+    { step: 'undo', range: [machine.range] },
+    ({ fence: currentFence, self }) => {
+      if (currentFence?.statements.get(self)?.stage === 'returned') machine.isRunning = true;
+    },
+  );
 }
 
-function operatorOf(scene: Scene): Scene | undefined {
-  const { cluster, old, pick } = scene;
+function operatorContext(context: MigrationContext): MigrationContext | undefined {
+  const { cluster, oldAllocator, pick } = context;
   const operators = cluster.nodes.filter(({ member, replica }) =>
     replica?.admissions.mayOrder(member),
   );
   const node = operators[pick % Math.max(1, operators.length)];
-  return node && sceneOf(cluster, old, node, pick);
+  return node && createContext(cluster, oldAllocator, node, pick);
 }
 
-function begin(scene: Scene): void {
-  const operator = operatorOf(scene);
-  const range = scene.old.machines.slice(0, 1).map((each) => each.range);
+function beginMigration(context: MigrationContext): void {
+  const operator = operatorContext(context);
+  const range = context.oldAllocator.machines.slice(0, 1).map((each) => each.range);
   if (operator !== undefined)
-    take(operator, { step: 'begin', range, isPartial: !scene.old.isShared });
+    submitStep(operator, { step: 'begin', range, isPartial: !context.oldAllocator.isShared });
 }
 
 /**
  * Tries to end the migration. The operator checks only that every machine of the old allocator has joined, and relies
  * on the command to refuse an unsafe end.
  */
-function end(scene: Scene): void {
-  const operator = operatorOf(scene);
+function endMigration(context: MigrationContext): void {
+  const operator = operatorContext(context);
   const isKnown = ({ node }: OldMachine): boolean =>
     operator?.node.replica?.members.has(node.member) === true;
-  if (operator !== undefined && scene.old.living.every(isKnown)) take(operator, { step: 'end' });
+  if (operator !== undefined && context.oldAllocator.living.every(isKnown))
+    submitStep(operator, { step: 'end' });
 }
 
 /** Starts old containers on unused addresses, but only once the migration has begun and Hedgerow must avoid them. */
-function startOld({ cluster, old, machine, pick }: Scene): void {
-  if (machine?.isRunning !== true || !old.isGuarded) return;
+function startOldContainers({ cluster, oldAllocator, machine, pick }: MigrationContext): void {
+  if (machine?.isRunning !== true || !oldAllocator.isGuarded) return;
   const live = new Set([
     ...cluster.nodes.flatMap(({ containers }) =>
       containers.running.flatMap((each) => each.addresses),
     ),
-    ...old.machines.flatMap(({ containers }) => [...containers]),
+    ...oldAllocator.machines.flatMap(({ containers }) => [...containers]),
   ]);
-  const { from, to } = old.numbersOf(machine);
+  const { from, to } = oldAllocator.numbersOf(machine);
   const blocks = ((to - 1) >> 8) - (from >> 8) + 1;
   // Prefer Hedgerow's open blocks, where a collision is most likely.
   const open = cluster.nodes
     .flatMap(({ state }) => [...(state?.blocks.values() ?? [])])
-    .filter(({ pool }) => pool === old.pool.name)
+    .filter(({ pool }) => pool === oldAllocator.pool.name)
     .map(({ pool, prefix }) => cluster.space.range(pool, prefix).from)
     .filter((block) => block >= from >> 8 && block <= (to - 1) >> 8);
   const block = open[pick % Math.max(1, open.length)] ?? (from >> 8) + (pick % blocks);
@@ -190,12 +222,12 @@ function startOld({ cluster, old, machine, pick }: Scene): void {
     machine.containers.add(address);
 }
 
-function stopOld({ machine, pick }: Scene): void {
+function stopOldContainers({ machine, pick }: MigrationContext): void {
   for (const address of [...(machine?.containers ?? [])].slice(0, 1 + (pick % 8)))
     machine?.containers.delete(address);
 }
 
-function heldBy({ cluster, machine }: Scene): readonly Prefix[] {
+function oldContainerAddresses({ cluster, machine }: MigrationContext): readonly Prefix[] {
   return [...(machine?.containers ?? [])].map((number) => {
     const address = must(parseAddress(cluster.space.textOf(number)));
     return enclosingPrefix(address, bitsOf(address.family));
@@ -203,19 +235,22 @@ function heldBy({ cluster, machine }: Scene): readonly Prefix[] {
 }
 
 /** Releases the held addresses whose containers have stopped, as the agent does when it finds them on no interface. */
-function releaseEnded(scene: Scene): void {
-  const position = positionAt(scene);
-  const held = subtractPrefixes(position?.fence?.held.get(position.self) ?? [], heldBy(scene));
-  if (held.length > 0) take(scene, { step: 'release', held });
+function releaseStoppedAddresses(context: MigrationContext): void {
+  const position = migrationStateOf(context);
+  const held = subtractPrefixes(
+    position?.fence?.held.get(position.self) ?? [],
+    oldContainerAddresses(context),
+  );
+  if (held.length > 0) submitStep(context, { step: 'release', held });
 }
 
 /** Once faults have ended, removes the old allocator from all machines, and ends the migration whatever its stage. */
-function finish(scene: Scene): void {
-  for (const machine of scene.old.machines) {
+function finishMigration(context: MigrationContext): void {
+  for (const machine of context.oldAllocator.machines) {
     machine.isRunning = false;
     machine.containers.clear();
   }
-  const position = positionAt(scene);
+  const position = migrationStateOf(context);
   if (position?.isOperator(position.self) === true && position.fence !== undefined)
-    take(scene, { step: 'end', abandon: true });
+    submitStep(context, { step: 'end', abandon: true });
 }

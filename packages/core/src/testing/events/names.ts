@@ -1,17 +1,17 @@
 /** Workloads with sticky names move between nodes. */
 import type { FaultEvent } from '../contract/index.ts';
-import { fault } from './define.ts';
+import { defineFault } from './define.ts';
 import { nodeAt } from './pick.ts';
 
 /**
  * A container with a sticky name starts on a node. The previous container with that name stops at the same moment, or
  * later.
  */
-export const moveName: FaultEvent = fault(
+export const moveName: FaultEvent = defineFault(
   'moveName',
-  (cluster, [pick, which = 0, overlapMs = 0]) => {
+  (cluster, [pick, nameIndex = 0, overlapMs = 0]) => {
     const node = nodeAt(cluster, pick);
-    const name = `vm${which}`;
+    const name = `vm${nameIndex}`;
     for (const { containers } of cluster.nodes) {
       for (const old of containers.running.filter((each) => each.name === name)) {
         const stop = (): void => {
@@ -28,23 +28,23 @@ export const moveName: FaultEvent = fault(
 );
 
 /** A VM starts, or migrates live: its second pod starts while the first runs. Migrations of one VM may overlap. */
-export const migrateVm: FaultEvent = fault(
+export const migrateVm: FaultEvent = defineFault(
   'migrateVm',
-  (cluster, [pick, which = 0, lastsMs = 0, fails]) => {
+  (cluster, [pick, nameIndex = 0, lastsMs = 0, fails]) => {
     const node = nodeAt(cluster, pick);
-    const name = `virt-launcher-vm${which}`;
+    const name = `virt-launcher-vm${nameIndex}`;
     const pods = () =>
       cluster.nodes.flatMap(({ containers }) =>
         containers.running.flatMap((pod) => (pod.name === name ? [{ containers, pod }] : [])),
       );
-    const before = new Set(pods().map(({ pod }) => pod));
-    const stop = (stopsFirst: boolean): void => {
-      const doomed = pods().filter(({ pod }) => before.has(pod) === stopsFirst);
-      for (const { containers, pod } of doomed) containers.del(containers.running.indexOf(pod));
+    const earlierPods = new Set(pods().map(({ pod }) => pod));
+    const stop = (stopsEarlierPods: boolean): void => {
+      const podsToStop = pods().filter(({ pod }) => earlierPods.has(pod) === stopsEarlierPods);
+      for (const { containers, pod } of podsToStop) containers.del(containers.running.indexOf(pod));
     };
-    if (before.size > 0) cluster.after(lastsMs, () => stop(fails !== 1));
+    if (earlierPods.size > 0) cluster.after(lastsMs, () => stop(fails !== 1));
     // If the new pod started late and both pods still run, stop one, so that the migration ends.
-    cluster.after(lastsMs + lateMs, () => {
+    cluster.after(lastsMs + maxAddWaitMs, () => {
       if (pods().length > 1) stop(false);
     });
     node.containers.add(name);
@@ -53,4 +53,4 @@ export const migrateVm: FaultEvent = fault(
 );
 
 /** An upper bound on how long an ADD waits, in milliseconds. */
-const lateMs = 6_000;
+const maxAddWaitMs = 6_000;

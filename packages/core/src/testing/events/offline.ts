@@ -1,6 +1,6 @@
 /** The events of an edge site: machines reboot while they are cut off, and operators change `--offline-blocks`. */
 import type { FaultEvent } from '../contract/index.ts';
-import { fault } from './define.ts';
+import { defineFault } from './define.ts';
 import { nodeAt } from './pick.ts';
 
 /**
@@ -10,10 +10,10 @@ import { nodeAt } from './pick.ts';
 const clockErrorsMs: Readonly<Record<number, number>> = { 6: -1e12, 7: 86_400_000 };
 
 /** Containers start after each of these times since the agent's start. Milliseconds. */
-const addsAtMs = [1_000, 8_000, 40_000, 300_000];
+const containerStartDelaysMs = [1_000, 8_000, 40_000, 300_000];
 
 /** A machine loses its uplink and its power. The uplink returns `lastsMs` after the agent has started again. */
-export const rebootCutOff: FaultEvent = fault(
+export const rebootCutOff: FaultEvent = defineFault(
   'rebootCutOff',
   (cluster, [pick, downMs = 0, lastsMs = 0, clock = 0]) => {
     const { links } = cluster;
@@ -27,11 +27,12 @@ export const rebootCutOff: FaultEvent = fault(
     node.crash('reboot', true);
     node.containers.reboot();
     node.wallErrorMs = clockErrorsMs[clock] ?? 0;
-    const whileFaulty = (delayMs: number, happens: () => void): void =>
-      cluster.after(downMs + delayMs, () => cluster.healedAtMs === undefined && happens());
-    whileFaulty(0, () => node.start());
-    for (const atMs of addsAtMs) whileFaulty(atMs, () => node.containers.add());
-    whileFaulty(lastsMs, () => {
+    const scheduleUnlessHealed = (delayMs: number, callback: () => void): void =>
+      cluster.after(downMs + delayMs, () => cluster.healedAtMs === undefined && callback());
+    scheduleUnlessHealed(0, () => node.start());
+    for (const atMs of containerStartDelaysMs)
+      scheduleUnlessHealed(atMs, () => node.containers.add());
+    scheduleUnlessHealed(lastsMs, () => {
       node.wallErrorMs = 0;
       for (const other of others) {
         links.mend(node, other);
@@ -43,7 +44,7 @@ export const rebootCutOff: FaultEvent = fault(
 );
 
 /** An agent is killed, and starts with another number of offline blocks. */
-export const setOffline: FaultEvent = fault(
+export const setOffline: FaultEvent = defineFault(
   'setOffline',
   (cluster, [pick, blocks = 0, downMs = 0]) => {
     const node = nodeAt(cluster, pick);

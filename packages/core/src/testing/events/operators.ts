@@ -4,12 +4,12 @@ import type { MemberId } from '../../crypto/types.ts';
 import { networkIdOf } from '../../membership/genesis.ts';
 import { type Settlement, settlementOf } from '../../replica/settlement.ts';
 import type { FaultEvent, Machine } from '../contract/index.ts';
-import { fault, named } from './define.ts';
+import { defineFault, eventDeclaration } from './define.ts';
 import { nodeAt } from './pick.ts';
 
 /** A host gets another name or address. */
 export const announce: FaultEvent = {
-  ...named('announce'),
+  ...eventDeclaration('announce'),
   hourly: (_, random) => random.scaled(0.1, 6),
   play(cluster, [pick, host = 0]) {
     const node = nodeAt(cluster, pick);
@@ -20,7 +20,7 @@ export const announce: FaultEvent = {
 };
 
 /** The run directory is deleted while containers run. */
-export const wipeRun: FaultEvent = fault('wipeRun', (cluster, [pick]) => {
+export const wipeRunDir: FaultEvent = defineFault('wipeRun', (cluster, [pick]) => {
   const node = nodeAt(cluster, pick);
   node.run.wipe();
   node.containers.isWiped = true;
@@ -29,7 +29,7 @@ export const wipeRun: FaultEvent = fault('wipeRun', (cluster, [pick]) => {
 });
 
 /** A cleanup job deletes the links that record allocations, and leaves the directories. */
-export const tidyRun: FaultEvent = fault('tidyRun', (cluster, [pick]) => {
+export const deleteRunDirLinks: FaultEvent = defineFault('tidyRun', (cluster, [pick]) => {
   const node = nodeAt(cluster, pick);
   node.run.tidy();
   node.containers.isWiped = true;
@@ -40,29 +40,32 @@ export const tidyRun: FaultEvent = fault('tidyRun', (cluster, [pick]) => {
 /**
  * An authority resolves the disputes that one node knows of. The second argument selects which recipient must yield.
  */
-export const rule: FaultEvent = fault('rule', (cluster, [pick, which = 0]) => {
-  const node = nodeAt(cluster, pick);
-  if (!node.isUp || node.isGone || node.replica === undefined) return undefined;
-  const { rulings } = settled(node, which === 1);
-  if (rulings.length === 0) return undefined;
-  const entries = rulings.map((body) => cluster.replicas.rule(body));
-  node.take({ type: 'membership', entries });
-  const yielding = new Set(rulings.flatMap(({ yields }) => yields));
-  return `${node.name} hears how disputes end, once ${[...yielding].join(', ') || 'nobody'} gives way`;
-});
+export const resolveDisputesEvent: FaultEvent = defineFault(
+  'rule',
+  (cluster, [pick, yielderPick = 0]) => {
+    const node = nodeAt(cluster, pick);
+    if (!node.isUp || node.isGone || node.replica === undefined) return undefined;
+    const { rulings } = planResolution(node, yielderPick === 1);
+    if (rulings.length === 0) return undefined;
+    const entries = rulings.map((body) => cluster.replicas.rule(body));
+    node.take({ type: 'membership', entries });
+    const yielding = new Set(rulings.flatMap(({ yields }) => yields));
+    return `${node.name} hears how disputes end, once ${[...yielding].join(', ') || 'nobody'} gives way`;
+  },
+);
 
-function settled(node: Machine, isOther: boolean): Settlement {
+function planResolution(node: Machine, winnerYields: boolean): Settlement {
   const { cluster, replica, state } = node;
-  const against = new Set<MemberId>();
+  const yieldingMembers = new Set<MemberId>();
   for (;;) {
     const settlement = settlementOf(replica as NonNullable<typeof replica>, {
       network: networkIdOf(cluster.genesis),
-      against,
+      against: yieldingMembers,
       isInReach: (member) => member === node.member || state?.peers.get(member)?.connected === true,
     });
     const [first] = settlement.undecided;
     if (first === undefined) return settlement;
     const [loser, winner] = first;
-    against.add(isOther ? winner.owner : loser.owner);
+    yieldingMembers.add(winnerYields ? winner.owner : loser.owner);
   }
 }

@@ -13,14 +13,14 @@ export function nodeAt(cluster: World, pick: number | undefined): Machine {
 }
 
 /** A grant that is still in its donor's outbox. */
-export interface GrantUnderWay {
+export interface PendingGrant {
   readonly from: Machine;
   readonly to: Machine;
   readonly record: SignedRecord;
 }
 
 /** All grants that are not acknowledged yet. */
-export function grantsUnderWay(cluster: World): readonly GrantUnderWay[] {
+export function pendingGrants(cluster: World): readonly PendingGrant[] {
   return cluster.nodes.flatMap((from) =>
     from.disk.register.estate.outbox.flatMap(({ to, record }) =>
       cluster.nodesOf(to).map((receiver) => ({ from, to: receiver, record })),
@@ -32,19 +32,22 @@ export function grantsUnderWay(cluster: World): readonly GrantUnderWay[] {
 const maxMaskNodes = 52;
 
 /** Encodes node indexes as a bit mask. Throws unless each is between 0 and 51. */
-export function listNodes(numbers: readonly number[]): number {
-  const wrong = numbers.find((each) => !Number.isInteger(each) || each < 0 || each >= maxMaskNodes);
-  if (wrong !== undefined) throw new Error(`${wrong} is not the number of a node: 0 to 51`);
+export function encodeNodeMask(numbers: readonly number[]): number {
+  const invalidIndex = numbers.find(
+    (each) => !Number.isInteger(each) || each < 0 || each >= maxMaskNodes,
+  );
+  if (invalidIndex !== undefined)
+    throw new Error(`${invalidIndex} is not the number of a node: 0 to 51`);
   return [...new Set(numbers)].reduce((sum, each) => sum + 2 ** each, 0);
 }
 
-/** True if the bit mask `list` contains the node with this index. */
-export function isListed(list: number, index: number): boolean {
-  return Math.floor(list / 2 ** index) % 2 === 1;
+/** True if the bit mask `mask` contains the node with this index. */
+export function isInNodeMask(mask: number, index: number): boolean {
+  return Math.floor(mask / 2 ** index) % 2 === 1;
 }
 
 /** Formats a bit mask of nodes as the list that `action` accepts, such as `[0,2]`. */
-export function listText(list: number): string {
+export function formatNodeMask(mask: number): string {
   const all = Array.from({ length: maxMaskNodes }, (_, index) => index);
-  return `[${all.filter((index) => isListed(list, index))}]`;
+  return `[${all.filter((index) => isInNodeMask(mask, index))}]`;
 }

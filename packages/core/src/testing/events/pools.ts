@@ -12,34 +12,41 @@ import type { Prefix } from '../../address/types.ts';
 import type { Pool, Properties } from '../../pool/types.ts';
 import { must } from '../../result.ts';
 import { type Chance, type FaultEvent, liesIn, type World } from '../contract/index.ts';
-import { fault, named } from './define.ts';
+import { defineFault, eventDeclaration } from './define.ts';
 import { nodeAt, rateOf } from './pick.ts';
 
 /**
  * Draws two numbers for one excluded prefix. The first selects a container whose address it covers. The second is its
  * size: how often to halve a prefix of four blocks.
  */
-const drawPiece = (random: Chance): readonly number[] => [random.below(1024), random.below(9)];
+const drawExclusionArgs = (random: Chance): readonly number[] => [
+  random.below(1024),
+  random.below(9),
+];
 
 /**
  * An authority replaces a pool's exclusions, through one node. It excludes up to two prefixes around addresses in use,
  * each between one address and four blocks in size.
  */
 export const exclude: FaultEvent = {
-  ...named('exclude'),
+  ...eventDeclaration('exclude'),
   hourly: rateOf('exclude'),
   draw: (random) => {
-    const pieces = Array.from({ length: random.below(3) }, () => drawPiece(random));
+    const pieces = Array.from({ length: random.below(3) }, () => drawExclusionArgs(random));
     return [random.below(1024), random.below(1024), ...pieces.flat()];
   },
-  play(cluster, [pick, which = 0, ...numbers]) {
+  play(cluster, [pick, poolPick = 0, ...numbers]) {
     const node = nodeAt(cluster, pick);
-    const at = which % cluster.poolNames.length;
-    const pool = cluster.space.all[at];
+    const poolIndex = poolPick % cluster.poolNames.length;
+    const pool = cluster.space.all[poolIndex];
     if (!node.isUp || node.isGone || pool === undefined) return undefined;
-    const pieces = numbers.flatMap((near, number) => {
+    const pieces = numbers.flatMap((containerPick, number) => {
       if (number % 2 === 1) return [];
-      return around(pool, addressNear(cluster, near, at) ?? pool.prefix, numbers[number + 1] ?? 0);
+      return prefixAround(
+        pool,
+        pickContainerAddress(cluster, containerPick, poolIndex) ?? pool.prefix,
+        numbers[number + 1] ?? 0,
+      );
     });
     const excluded = mergePrefixes(pieces).map(formatPrefix);
     const properties = { exclude: excluded.length === 0 ? null : excluded };
@@ -49,16 +56,16 @@ export const exclude: FaultEvent = {
 };
 
 /** An authority requests a new pool in the spare addresses, through one node. It may overlap an existing pool. */
-export const addPool: FaultEvent = fault(
+export const addPool: FaultEvent = defineFault(
   'addPool',
-  (cluster, [pick, name = 0, part = 0, longer = 0]) => {
+  (cluster, [pick, name = 0, part = 0, extraBits = 0]) => {
     const node = nodeAt(cluster, pick);
     const { spare } = cluster.space;
     if (!node.isUp || node.isGone || spare === undefined) return undefined;
     const { family, value, length } = prefixOf(spare.prefix);
-    const size = 1n << BigInt(bitsOf(family) - length - longer);
-    const start = value + BigInt(part % 2 ** longer) * size;
-    const prefix = formatPrefix({ family, value: start, length: length + longer });
+    const size = 1n << BigInt(bitsOf(family) - length - extraBits);
+    const start = value + BigInt(part % 2 ** extraBits) * size;
+    const prefix = formatPrefix({ family, value: start, length: length + extraBits });
     const pool = { ...spare, name: `more-${name}`, prefix };
     node.take({ type: 'membership', entries: [cluster.replicas.want(pool)] });
     return `${node.name} hears that ${prefix} is to be pool ${pool.name}`;
@@ -69,70 +76,90 @@ export const addPool: FaultEvent = fault(
  * An authority sends one node a request to grow a pool that lies within the option `spare`. The larger prefix may
  * overlap another pool.
  */
-export const growPool: FaultEvent = fault('growPool', (cluster, [pick, which = 0, wider = 0]) => {
-  const node = nodeAt(cluster, pick);
-  const { spare } = cluster.space;
-  const known = [...(node.replica?.pools.current.values() ?? [])];
-  const pools = known.filter((each) => liesIn(spare, each) && each.prefix !== spare?.prefix);
-  const pool = pools[which % Math.max(1, pools.length)];
-  if (!node.isUp || node.isGone || spare === undefined || pool === undefined) return undefined;
-  const { name, blockLength, subnet, prefix: grows } = pool;
-  const length = Math.max(prefixOf(spare.prefix).length, prefixOf(grows).length - 1 - wider);
-  const prefix = formatPrefix(enclosingPrefix(prefixOf(grows), length));
-  const request = cluster.replicas.want({ name, prefix, blockLength, subnet }, grows);
-  node.take({ type: 'membership', entries: [request] });
-  return `${node.name} hears that ${name} is to grow from ${grows} to ${prefix}`;
-});
+export const growPool: FaultEvent = defineFault(
+  'growPool',
+  (cluster, [pick, poolPick = 0, extraDoublings = 0]) => {
+    const node = nodeAt(cluster, pick);
+    const { spare } = cluster.space;
+    const known = [...(node.replica?.pools.current.values() ?? [])];
+    const pools = known.filter((each) => liesIn(spare, each) && each.prefix !== spare?.prefix);
+    const pool = pools[poolPick % Math.max(1, pools.length)];
+    if (!node.isUp || node.isGone || spare === undefined || pool === undefined) return undefined;
+    const { name, blockLength, subnet, prefix: currentPrefix } = pool;
+    const length = Math.max(
+      prefixOf(spare.prefix).length,
+      prefixOf(currentPrefix).length - 1 - extraDoublings,
+    );
+    const prefix = formatPrefix(enclosingPrefix(prefixOf(currentPrefix), length));
+    const request = cluster.replicas.want({ name, prefix, blockLength, subnet }, currentPrefix);
+    node.take({ type: 'membership', entries: [request] });
+    return `${node.name} hears that ${name} is to grow from ${currentPrefix} to ${prefix}`;
+  },
+);
 
-/** The address, in the pool with this index, of the running container that `near` selects. */
-function addressNear(cluster: World, near: number, pool: number): string | undefined {
-  const { running } = nodeAt(cluster, near).containers;
-  const address = running[near % Math.max(1, running.length)]?.addresses[pool];
+/** The address, in the pool with this index, of the running container that `containerPick` selects. */
+function pickContainerAddress(
+  cluster: World,
+  containerPick: number,
+  pool: number,
+): string | undefined {
+  const { running } = nodeAt(cluster, containerPick).containers;
+  const address = running[containerPick % Math.max(1, running.length)]?.addresses[pool];
   return address === undefined ? undefined : cluster.space.textOf(address);
 }
 
-function around({ prefix, blockLength }: Pool, near: string, longer: number): Prefix {
-  const start = near.includes('/') ? prefixOf(near) : must(parseAddress(near));
-  return enclosingPrefix(start, Math.max(prefixOf(prefix).length, blockLength - 2 + longer));
+function prefixAround(
+  { prefix, blockLength }: Pool,
+  anchorAddress: string,
+  extraBits: number,
+): Prefix {
+  const start = anchorAddress.includes('/')
+    ? prefixOf(anchorAddress)
+    : must(parseAddress(anchorAddress));
+  return enclosingPrefix(start, Math.max(prefixOf(prefix).length, blockLength - 2 + extraBits));
 }
 
 /**
  * An authority changes a pool's ranges or its static area, or disables or enables it. One node receives the change.
  * Another node requests the first address of a new static area, so that its block opens.
  */
-export const restrict: FaultEvent = fault(
+export const restrict: FaultEvent = defineFault(
   'restrict',
-  (cluster, [pick, which = 0, kind = 0, near = 0, size = 0]) => {
+  (cluster, [pick, poolPick = 0, kind = 0, containerPick = 0, size = 0]) => {
     const node = nodeAt(cluster, pick);
-    const at = which % cluster.poolNames.length;
-    const pool = node.state?.pools.get(cluster.poolNames[at] ?? '');
+    const poolIndex = poolPick % cluster.poolNames.length;
+    const pool = node.state?.pools.get(cluster.poolNames[poolIndex] ?? '');
     if (!node.isUp || node.isGone || pool === undefined) return undefined;
-    const item = itemAround(pool, addressNear(cluster, near, at) ?? pool.prefix, size);
-    const properties = changeOf(kind, item, pool);
+    const span = rangeAround(
+      pool,
+      pickContainerAddress(cluster, containerPick, poolIndex) ?? pool.prefix,
+      size,
+    );
+    const properties = propertyChange(kind, span, pool);
     node.take({ type: 'membership', entries: [cluster.replicas.change(pool.name, properties)] });
-    if (properties.static) request(cluster, near + 1, pool, item);
+    if (properties.static) requestFirstAddress(cluster, containerPick + 1, pool, span);
     return `${node.name} hears that ${pool.name} has ${JSON.stringify(properties)}`;
   },
 );
 
-function changeOf(kind: number, item: string, now: Pool): Properties {
-  if (now.disabled === true && kind % 2 === 0) return { disabled: null };
-  if (kind < 3) return { range: [item] };
-  if (kind < 5) return { static: [item] };
+function propertyChange(kind: number, span: string, pool: Pool): Properties {
+  if (pool.disabled === true && kind % 2 === 0) return { disabled: null };
+  if (kind < 3) return { range: [span] };
+  if (kind < 5) return { static: [span] };
   return kind === 5 ? { disabled: true } : { range: null, static: null, disabled: null };
 }
 
-/** An unaligned range that begins up to 15 addresses before `near`. */
-function itemAround(pool: Pool, near: string, size: number): string {
+/** An unaligned range that begins up to 15 addresses before `anchorAddress`. */
+function rangeAround(pool: Pool, anchorAddress: string, size: number): string {
   const { family, first: lowest, last: highest } = spanOf(prefixOf(pool.prefix));
-  const start = must(parseSpan(near)).first - BigInt(size % 16);
+  const start = must(parseSpan(anchorAddress)).first - BigInt(size % 16);
   const first = start < lowest || start > highest ? lowest : start;
   const end = first + BigInt(size);
   return formatSpan({ family, first, last: end > highest ? highest : end });
 }
 
-function request(cluster: World, pick: number, { name }: Pool, item: string): void {
-  const { family, first } = must(parseSpan(item));
+function requestFirstAddress(cluster: World, pick: number, { name }: Pool, span: string): void {
+  const { family, first } = must(parseSpan(span));
   const requested = formatPrefix({ family, value: first, length: bitsOf(family) });
   cluster.after(2_000, () => {
     const node = nodeAt(cluster, pick);

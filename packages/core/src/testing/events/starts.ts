@@ -1,14 +1,14 @@
 /** The ways in which an operator stops and starts an agent. */
 import { featureLevel } from '../../membership/levels.ts';
 import type { FaultEvent, Machine } from '../contract/index.ts';
-import { fault } from './define.ts';
+import { defineFault } from './define.ts';
 import { nodeAt } from './pick.ts';
 
 /** The time that a stopping agent gets to send its last messages, in milliseconds. */
 const shutdownGraceMs = 5;
 
 /** An agent stops cleanly, and starts again. */
-export const stop: FaultEvent = fault('stop', (cluster, [pick, downMs = 0]) => {
+export const stop: FaultEvent = defineFault('stop', (cluster, [pick, downMs = 0]) => {
   const node = nodeAt(cluster, pick);
   if (!node.isUp) return undefined;
   const { life } = node;
@@ -25,7 +25,7 @@ export const stop: FaultEvent = fault('stop', (cluster, [pick, downMs = 0]) => {
  * An agent restarts after an upgrade. Only its announced feature level changes, because every simulated node runs this
  * build's code.
  */
-export const upgrade: FaultEvent = fault('upgrade', (cluster, args) => {
+export const upgrade: FaultEvent = defineFault('upgrade', (cluster, args) => {
   const node = nodeAt(cluster, args[0]);
   if (node.featureLevel === featureLevel || !stop.play(cluster, args)) return undefined;
   node.featureLevel = featureLevel;
@@ -33,7 +33,7 @@ export const upgrade: FaultEvent = fault('upgrade', (cluster, args) => {
 });
 
 /** An operator passes `--alone` although other members run. That is harmless, because no disk was rolled back. */
-export const alone: FaultEvent = fault('alone', (cluster, [pick, downMs = 0]) => {
+export const startAloneEvent: FaultEvent = defineFault('alone', (cluster, [pick, downMs = 0]) => {
   const node = nodeAt(cluster, pick);
   if (!node.isUp) return undefined;
   node.crash('alone', false);
@@ -42,25 +42,28 @@ export const alone: FaultEvent = fault('alone', (cluster, [pick, downMs = 0]) =>
 });
 
 /** How long an operator takes to confirm a disk after its machine id has changed, in milliseconds. */
-const unnoticedMs = 180_000;
+const confirmDelayMs = 180_000;
 
 /** A machine gets another id, even if that costs a quorum. Its agent restarts, and an operator later confirms the disk. */
-export const suspect: FaultEvent = fault('suspect', (cluster, [pick, downMs = 0]) => {
-  const node = nodeAt(cluster, pick);
-  if (!node.isUp) return undefined;
-  node.crash('suspect', false);
-  node.disk.hasOtherMachine = true;
-  cluster.after(downMs, () => node.start());
-  cluster.after(downMs + unnoticedMs, () => confirmMove(node));
-  return `the agent of ${node.name} restarts with another machine id`;
-});
+export const machineIdChangeEvent: FaultEvent = defineFault(
+  'suspect',
+  (cluster, [pick, downMs = 0]) => {
+    const node = nodeAt(cluster, pick);
+    if (!node.isUp) return undefined;
+    node.crash('suspect', false);
+    node.disk.hasOtherMachine = true;
+    cluster.after(downMs, () => node.start());
+    cluster.after(downMs + confirmDelayMs, () => confirmDisk(node));
+    return `the agent of ${node.name} restarts with another machine id`;
+  },
+);
 
 /** The operator confirms the disk of a running agent whose machine id changed, unless another machine has its key. */
-export function confirmMove(node: Machine): void {
+export function confirmDisk(node: Machine): void {
   const { cluster, disk, member } = node;
   if (!disk.hasOtherMachine || node.isGone) return;
-  const hasTwin = cluster.nodesOf(member).some((each) => each !== node && !each.isGone);
-  if (hasTwin || !node.isUp) return cluster.after(10_000, () => confirmMove(node));
+  const hasClone = cluster.nodesOf(member).some((each) => each !== node && !each.isGone);
+  if (hasClone || !node.isUp) return cluster.after(10_000, () => confirmDisk(node));
   cluster.say(() => `— the operator confirms the disk of ${node.name}`);
   node.crash('advice', false);
   node.start({ isAdopted: true });

@@ -6,9 +6,9 @@ import type { EventName, FaultEvent, Machine, World } from '../contract/index.ts
 import { bury } from '../machine/index.ts';
 import { allowCopy, allowGoBackAgain, canLose } from '../truth/index.ts';
 import { allFaultEvents } from './all.ts';
-import { boundedArguments } from './arguments.ts';
-import { fault, named } from './define.ts';
-import { backTo, goBackGuarded } from './disks.ts';
+import { survivableArguments } from './arguments.ts';
+import { defineFault, eventDeclaration } from './define.ts';
+import { guardedRollbackEvent, rollBackAndRestart } from './disks.ts';
 import { nodeAt } from './pick.ts';
 
 /** The most machines that are alive at one time. */
@@ -18,20 +18,24 @@ const maxLivingNodes = 16;
  * A node restarts with any earlier state of its database in which it knew other members, even one from before it had
  * guardians.
  */
-const rollback: FaultEvent = fault('rollback', (cluster, [pick, writes = 1]) => {
+const rollback: FaultEvent = defineFault('rollback', (cluster, [pick, writes = 1]) => {
   const node = nodeAt(cluster, pick);
   const { disk } = node;
-  const lost = Math.min(writes, disk.bootedWrites);
+  const lostWrites = Math.min(writes, disk.bootedWrites);
   const isGuarded = cluster.registers.setsOf(node.member).length > 0;
-  if (!isGuarded || node.isGone || lost === 0 || !knewOthers(node, lost)) return undefined;
-  if (lost > disk.guardedWrites && !isMoveKnown(node)) return undefined;
-  if (!allowGoBackAgain(cluster, node, lost)) return undefined;
-  backTo(node, 'rollback', lost);
-  return `${node.name} restarts on the state of ${lost} writes ago`;
+  if (!isGuarded || node.isGone || lostWrites === 0 || !wouldKnowOtherMembers(node, lostWrites))
+    return undefined;
+  if (lostWrites > disk.guardedWrites && !areGuardiansKnown(node)) return undefined;
+  if (!allowGoBackAgain(cluster, node, lostWrites)) return undefined;
+  rollBackAndRestart(node, 'rollback', lostWrites);
+  return `${node.name} restarts on the state of ${lostWrites} writes ago`;
 });
 
 /** True if the disk would still list other members after this rollback. The node then contacts them before it acts. */
-function knewOthers({ cluster, disk, signer, member }: Machine, writes: number): boolean {
+function wouldKnowOtherMembers(
+  { cluster, disk, signer, member }: Machine,
+  writes: number,
+): boolean {
   if (writes <= disk.guardedWrites) return true;
   const { checkpoint } = disk.history.at(-1 - writes) ?? {};
   const replica = cluster.replicas.empty(signer, disk.storeId, checkpoint);
@@ -40,42 +44,43 @@ function knewOthers({ cluster, disk, signer, member }: Machine, writes: number):
 }
 
 /** True if all other nodes know that this register has guardians, so that any of them can tell the restarting node. */
-function isMoveKnown({ cluster: { nodes }, member }: Machine): boolean {
+function areGuardiansKnown({ cluster: { nodes }, member }: Machine): boolean {
   const others = nodes.filter((each) => each.member !== member && !each.isGone);
   return others.every(({ replica }) => (replica?.registers.latest(member)?.epoch ?? 0) > 1);
 }
 
 /** Power fails, and the disk had confirmed its last writes too early. */
-const lostWrite: FaultEvent = fault('lostWrite', (cluster, [pick, writes = 1]) => {
+const lostWrite: FaultEvent = defineFault('lostWrite', (cluster, [pick, writes = 1]) => {
   const node = nodeAt(cluster, pick);
-  const lost = Math.min(writes, node.disk.guardedWrites);
-  if (node.isGone || lost === 0 || !allowGoBackAgain(cluster, node, lost)) return undefined;
+  const lostWrites = Math.min(writes, node.disk.guardedWrites);
+  if (node.isGone || lostWrites === 0 || !allowGoBackAgain(cluster, node, lostWrites))
+    return undefined;
   node.containers.reboot();
-  backTo(node, 'lostWrite', lost);
-  return `power fails at ${node.name}, and its last ${lost} writes are lost`;
+  rollBackAndRestart(node, 'lostWrite', lostWrites);
+  return `power fails at ${node.name}, and its last ${lostWrites} writes are lost`;
 });
 
 /**
  * The database is lost, the key is not: the agent refuses to start. Its containers stay until an operator
  * stops the machine, which then joins as a new member.
  */
-const wipe: FaultEvent = fault('wipe', (cluster, [pick, stopsMs = 0]) => {
+const wipe: FaultEvent = defineFault('wipe', (cluster, [pick, powerOffDelayMs = 0]) => {
   const node = nodeAt(cluster, pick);
-  const lost = cluster.nodes.filter((each) => each.isGone && !each.isDead).length;
+  const wipedCount = cluster.nodes.filter((each) => each.isGone && !each.isDead).length;
   const isGuarded = cluster.registers.setsOf(node.member).length > 0;
-  const isTooMany = (lost + 1) * 3 > livingIn(cluster);
-  if (node.isGone || isTooMany || !isGuarded || !canLose(cluster, node)) return undefined;
+  const exceedsLossLimit = (wipedCount + 1) * 3 > countLiving(cluster);
+  if (node.isGone || exceedsLossLimit || !isGuarded || !canLose(cluster, node)) return undefined;
   node.crash('wipe', false);
   node.isGone = true;
-  cluster.after(stopsMs, () => {
+  cluster.after(powerOffDelayMs, () => {
     node.containers.reboot();
     node.isDead = true;
-    if (livingIn(cluster) < maxLivingNodes) cluster.addNode().start();
+    if (countLiving(cluster) < maxLivingNodes) cluster.addNode().start();
   });
   return `${node.name} has lost its database and does not start again`;
 });
 
-function livingIn({ nodes }: World): number {
+function countLiving({ nodes }: World): number {
   return nodes.filter(({ isDead }) => !isDead).length;
 }
 
@@ -83,13 +88,14 @@ function livingIn({ nodes }: World): number {
  * A clone runs beside a machine, until an operator stops it and restarts the original. A run has one clone at a time,
  * always of the same member, because two cloned members could end up in one set of guardians.
  */
-const clone: FaultEvent = fault('clone', (cluster, [pick, lastsMs = 0]) => {
+const clone: FaultEvent = defineFault('clone', (cluster, [pick, lastsMs = 0]) => {
   const node = nodeAt(cluster, pick);
-  const isCopied = cluster.nodesOf(node.member).filter(({ isGone }) => !isGone).length > 1;
+  const isCloned = cluster.nodesOf(node.member).filter(({ isGone }) => !isGone).length > 1;
   const others = cluster.nodes.filter(({ member }) => member !== node.member);
-  const isSecond = others.some(({ member }) => cluster.nodesOf(member).length > 1);
+  const isOtherMemberCloned = others.some(({ member }) => cluster.nodesOf(member).length > 1);
   const isGuarded = cluster.registers.setsOf(node.member).length > 0;
-  if (node.isGone || node.isLeaving || isCopied || isSecond || !isGuarded) return undefined;
+  if (node.isGone || node.isLeaving || isCloned || isOtherMemberCloned || !isGuarded)
+    return undefined;
   if (node.pendingLeave || cluster.nodes.length >= maxTotalNodes) return undefined;
   if (!allowCopy(cluster, node)) return undefined;
   const copy = cluster.place(node.signer, node.disk.copy());
@@ -117,21 +123,21 @@ function hasDisowned({ disk }: Machine, other: Machine): boolean {
 /** The most nodes in one run, including clones and dead ones. */
 const maxTotalNodes = 100;
 
-const bounded: ReadonlyMap<string, FaultEvent> = new Map(
+const survivableVariants: ReadonlyMap<string, FaultEvent> = new Map(
   [
     rollback,
     lostWrite,
-    goBackGuarded('restore', allowGoBackAgain),
-    goBackGuarded('lostTail', allowGoBackAgain),
+    guardedRollbackEvent('restore', allowGoBackAgain),
+    guardedRollbackEvent('lostTail', allowGoBackAgain),
     wipe,
     clone,
   ].map((event) => [
     event.name,
-    { ...event, ...named(event.name as EventName, boundedArguments[event.name]) },
+    { ...event, ...eventDeclaration(event.name as EventName, survivableArguments[event.name]) },
   ]),
 );
 
 /** All events, with the special faults restricted to cases that the protocol survives. */
 export const survivableFaultEvents: readonly FaultEvent[] = allFaultEvents.map(
-  (event) => bounded.get(event.name) ?? event,
+  (event) => survivableVariants.get(event.name) ?? event,
 );

@@ -1,10 +1,10 @@
 /** Nodes that are slow or stopped, and clocks that are wrong. */
 import type { FaultEvent, World } from '../contract/index.ts';
-import { fault } from './define.ts';
+import { defineFault } from './define.ts';
 import { nodeAt } from './pick.ts';
 
 /** For a while, a node processes each input slowly. */
-export const slow: FaultEvent = fault('slow', (cluster, [pick, slowMs = 0, lastsMs = 0]) => {
+export const slow: FaultEvent = defineFault('slow', (cluster, [pick, slowMs = 0, lastsMs = 0]) => {
   const node = nodeAt(cluster, pick);
   node.slowMs = slowMs;
   cluster.after(lastsMs, () => {
@@ -14,7 +14,7 @@ export const slow: FaultEvent = fault('slow', (cluster, [pick, slowMs = 0, lasts
 });
 
 /** A node is suspended between two steps and resumes later, as after SIGSTOP or a live migration. */
-export const pause: FaultEvent = fault('pause', (cluster, [pick, lastsMs = 0]) => {
+export const pause: FaultEvent = defineFault('pause', (cluster, [pick, lastsMs = 0]) => {
   const node = nodeAt(cluster, pick);
   if (!node.isUp) return undefined;
   node.pausedUntilMs = Math.max(node.pausedUntilMs, cluster.nowMs + lastsMs);
@@ -22,14 +22,14 @@ export const pause: FaultEvent = fault('pause', (cluster, [pick, lastsMs = 0]) =
 });
 
 /** A clock runs too fast or too slow for a while. */
-export const clockSkew: FaultEvent = fault(
+export const clockSkew: FaultEvent = defineFault(
   'clockSkew',
   (cluster, [pick, permille = 1_000, lastsMs = 0]) =>
     changeRate(cluster, pick, permille / 1_000, lastsMs),
 );
 
 /** A clock stops for a while. */
-export const clockFreeze: FaultEvent = fault('clockFreeze', (cluster, [pick, lastsMs = 0]) =>
+export const clockFreeze: FaultEvent = defineFault('clockFreeze', (cluster, [pick, lastsMs = 0]) =>
   changeRate(cluster, pick, 0, lastsMs),
 );
 
@@ -48,7 +48,7 @@ function changeRate(
 }
 
 /** A clock jumps ahead. */
-export const clockJump: FaultEvent = fault('clockJump', (cluster, [pick, aheadMs = 0]) => {
+export const clockJump: FaultEvent = defineFault('clockJump', (cluster, [pick, aheadMs = 0]) => {
   const node = nodeAt(cluster, pick);
   node.changeClock(1, aheadMs);
   return `the clock of ${node.name} jumps ahead by ${aheadMs} ms`;

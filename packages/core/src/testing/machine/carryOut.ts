@@ -4,7 +4,7 @@ import type { Update } from '../../replica/types.ts';
 import type { Random } from '../chance/index.ts';
 import type { InnerMachine } from './inner.ts';
 import { publishPools } from './publishPools.ts';
-import { respond } from './response.ts';
+import { handleAgentEvent } from './response.ts';
 import { persist, persistAcceptor, persistCheckpoint, persistOffline } from './writing.ts';
 
 const goals = {
@@ -15,7 +15,7 @@ const goals = {
 } as const;
 
 /** Executes one effect. `random`: the node's own random stream. */
-export function carryOut(node: InnerMachine, effect: Effect, random: Random): void {
+export function performEffect(node: InnerMachine, effect: Effect, random: Random): void {
   const { cluster } = node;
   switch (effect.type) {
     case 'persist':
@@ -33,7 +33,7 @@ export function carryOut(node: InnerMachine, effect: Effect, random: Random): vo
     case 'send':
       return send(node, effect);
     case 'gossip':
-      return cluster.links.gossip(node, sent(node, effect));
+      return cluster.links.gossip(node, outgoingUpdate(node, effect));
     case 'peers':
       return cluster.links.stayConnected(node, effect.stayConnectedTo);
     case 'reject':
@@ -41,15 +41,15 @@ export function carryOut(node: InnerMachine, effect: Effect, random: Random): vo
       return cluster.links.refuse();
     case 'publishBlock':
       if (node.state?.fences?.size) publishPools(node);
-      return aim(node, effect);
+      return setBlockGoal(node, effect);
     case 'withdrawBlock':
     case 'closeBlock':
     case 'reopenBlock':
-      return aim(node, effect);
+      return setBlockGoal(node, effect);
     case 'wake':
       return node.wakeAt(effect.atMs);
     case 'event':
-      return respond(node, effect.event);
+      return handleAgentEvent(node, effect.event);
   }
 }
 
@@ -62,7 +62,10 @@ function send(node: InnerMachine, effect: Extract<Effect, { type: 'send' }>): vo
   cluster.links.send(node, effect.to, effect.message);
 }
 
-function aim(node: InnerMachine, effect: Extract<Effect, { type: keyof typeof goals }>): void {
+function setBlockGoal(
+  node: InnerMachine,
+  effect: Extract<Effect, { type: keyof typeof goals }>,
+): void {
   const { type, pool, prefix, request } = effect;
   const isNew = effect.type === 'publishBlock' && effect.isNew;
   const handover = effect.type === 'closeBlock' ? effect.handover : undefined;
@@ -70,7 +73,7 @@ function aim(node: InnerMachine, effect: Extract<Effect, { type: keyof typeof go
   node.pollSoon(10);
 }
 
-function sent(
+function outgoingUpdate(
   { replica }: InnerMachine,
   { update, since }: Extract<Effect, { type: 'gossip' }>,
 ): Update {

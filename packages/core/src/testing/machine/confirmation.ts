@@ -27,7 +27,7 @@ export class Confirmation {
    * Updates the time until which the plugin may allocate, from the agent's current state. Call it while the agent runs,
    * and just before it stops. `isStep` is true when the call follows a step of the reducer.
    */
-  note(machine: Machine, isStep: boolean = false): void {
+  update(machine: Machine, isStep: boolean = false): void {
     const { state, replica, cluster, pausedUntilMs } = machine;
     if (state === undefined) return;
     if (isStep && replica)
@@ -45,7 +45,7 @@ export class Confirmation {
 
   /** True while the confirmation is recent enough for the plugin to allocate. */
   isFresh(machine: Machine): boolean {
-    this.note(machine);
+    this.update(machine);
     return machine.cluster.nowMs - this.atMs <= this.holdDownMs / 2;
   }
 

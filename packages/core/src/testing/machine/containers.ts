@@ -5,7 +5,7 @@ import type { Confirmation } from './confirmation.ts';
 import { syncStickyNames } from './names.ts';
 
 /** How long a plugin waits for a block, milliseconds. */
-const waitMs = 5_000;
+const addTimeoutMs = 5_000;
 const retryIntervalMs = 250;
 
 /** Containers of one machine. */
@@ -49,9 +49,9 @@ export class SimContainers implements Containers {
   }
 
   private start(name?: string, requested?: number): void {
-    if (this.node.isDead || this.isTakenOff) return;
+    if (this.node.isDead || this.isDrained) return;
     const id = `${this.node.name}-c${this.count++}`;
-    this.attempt(id, this.node.cluster.nowMs + waitMs, name, requested);
+    this.tryAllocate(id, this.node.cluster.nowMs + addTimeoutMs, name, requested);
   }
 
   addAgain(pick: number): void {
@@ -87,7 +87,7 @@ export class SimContainers implements Containers {
 
   reboot(): void {
     const { node } = this;
-    this.boots += 1;
+    this.bootCount += 1;
     for (const { id, addresses } of this.running) {
       this.stop(id);
       for (const address of addresses) node.cluster.freed(node, address);
@@ -101,19 +101,19 @@ export class SimContainers implements Containers {
   }
 
   /** True if the operator has drained this leaving node, so that no container starts on it. */
-  private get isTakenOff(): boolean {
+  private get isDrained(): boolean {
     return this.node.isLeaving && !this.node.neglect.keepsContainers;
   }
 
-  private attempt(id: string, untilMs: number, name?: string, requested?: number): void {
+  private tryAllocate(id: string, untilMs: number, name?: string, requested?: number): void {
     const { node } = this;
     const { cluster } = node;
-    const { isTakenOff } = this;
+    const { isDrained } = this;
     const onlyBlocks = this.confirmation.isFresh(node) ? undefined : this.confirmation.pinned;
-    const mayGet = !isTakenOff && onlyBlocks?.length !== 0;
-    const pools = this.networkOf(id);
+    const mayAllocate = !isDrained && onlyBlocks?.length !== 0;
+    const pools = this.poolsFor(id);
     const awaited: SpaceWish[] = [];
-    const more = {
+    const addOptions = {
       name,
       requested,
       onlyBlocks,
@@ -122,42 +122,48 @@ export class SimContainers implements Containers {
       lacking: '',
       isAsking: false,
     };
-    const addresses = mayGet ? node.run.add(id, pools, cluster.nowMs, more) : undefined;
+    const addresses = mayAllocate ? node.run.add(id, pools, cluster.nowMs, addOptions) : undefined;
     this.waiting?.delete(id);
-    if (addresses !== undefined) return this.got(id, addresses, name, requested);
+    if (addresses !== undefined) return this.onAllocated(id, addresses, name, requested);
     node.look?.();
-    const counted = this.waiting === undefined ? {} : { count: this.waiting.size + 1 };
-    const tried = pools.slice(0, pools.indexOf(more.lacking) + 1 || undefined);
+    const waiterCount = this.waiting === undefined ? {} : { count: this.waiting.size + 1 };
+    const triedPools = pools.slice(0, pools.indexOf(addOptions.lacking) + 1 || undefined);
     const blockRequests =
-      awaited.length > 0 ? awaited : tried.map((pool) => ({ pool, ...counted }));
-    if (more.isAsking) syncStickyNames(node);
+      awaited.length > 0 ? awaited : triedPools.map((pool) => ({ pool, ...waiterCount }));
+    if (addOptions.isAsking) syncStickyNames(node);
     else for (const blockRequest of blockRequests) node.take({ type: 'wanted', ...blockRequest });
-    if (cluster.nowMs >= untilMs || isTakenOff) {
+    if (cluster.nowMs >= untilMs || isDrained) {
       this.failures += 1;
       this.stop(id);
       return;
     }
-    if (awaited.length === 0 && !more.isAsking) this.waiting?.add(id);
-    const { boots } = this;
+    if (awaited.length === 0 && !addOptions.isAsking) this.waiting?.add(id);
+    const { bootCount } = this;
     cluster.after(retryIntervalMs, () => {
-      if (boots === this.boots) this.attempt(id, untilMs, name, requested);
+      if (bootCount === this.bootCount) this.tryAllocate(id, untilMs, name, requested);
     });
   }
 
   /** The pools of a container. Every second one also uses the most recently added pool that this node knows. */
-  private networkOf(id: string): readonly string[] {
+  private poolsFor(id: string): readonly string[] {
     const { replica, cluster } = this.node;
     const { poolNames } = cluster;
-    const last = [...(replica?.pools.current.values() ?? [])].findLast(
+    const newestPool = [...(replica?.pools.current.values() ?? [])].findLast(
       (pool) => !pool.durable,
     )?.name;
-    if (last === undefined || poolNames.includes(last) || !/[02468]$/.test(id)) return poolNames;
-    return [...poolNames, last];
+    if (newestPool === undefined || poolNames.includes(newestPool) || !/[02468]$/.test(id))
+      return poolNames;
+    return [...poolNames, newestPool];
   }
 
-  private boots = 0;
+  private bootCount = 0;
 
-  private got(id: string, addresses: readonly number[], name?: string, requested?: number): void {
+  private onAllocated(
+    id: string,
+    addresses: readonly number[],
+    name?: string,
+    requested?: number,
+  ): void {
     const { node } = this;
     this.requested = requested;
     for (const address of addresses) node.cluster.claimed(node, address, name);

@@ -10,13 +10,13 @@ import type { Update } from '../../replica/types.ts';
 import type { Disk, Snapshot } from '../contract/index.ts';
 
 /** The key of the block journal's counter. Its value is `<number of the last entry> <boot>`. */
-export const notesNumber = 'block notes';
+export const journalCounterKey = 'block notes';
 
 /** How many start ids are remembered, as in the real agent. */
 const maxNonces = 1000;
 
 /** The delay until updates from `storeLater` are flushed in one batch, as in the real agent. Milliseconds. */
-const lateMs = 200;
+const flushDelayMs = 200;
 
 /** The disk of a simulated machine. */
 export class SimDisk implements Disk {
@@ -38,9 +38,9 @@ export class SimDisk implements Disk {
   hasOtherMachine?: boolean;
   readonly history: Snapshot[] = [];
   /** When the oldest unflushed update arrived. */
-  private waitsSinceMs = 0;
+  private unflushedSinceMs = 0;
   /** For each snapshot from before a compaction, the list of updates that its `updates` count refers to. */
-  private readonly replaced = new WeakMap<Snapshot, readonly Update[]>();
+  private readonly updatesBeforeCompaction = new WeakMap<Snapshot, readonly Update[]>();
 
   /** A new database with this register and these updates. */
   constructor(register: Versioned, storeId: string, updates: readonly Update[] = []) {
@@ -48,7 +48,7 @@ export class SimDisk implements Disk {
     this.storeId = storeId;
     this.updates = [...updates];
     this.flushed = updates.length;
-    this.remember();
+    this.saveSnapshot();
   }
 
   attempt(bootNonce: string): readonly string[] {
@@ -59,8 +59,8 @@ export class SimDisk implements Disk {
 
   startInput(bootNonce: string): Extract<Input, { type: 'start' }> {
     const { attempted: earlierStarts, clones = { disowned: [] }, isCopied = false } = this;
-    const moved = this.hasOtherMachine && { suspicion: 'the machine is another one' };
-    const copies = { earlierStarts, clones, isCopied, ...moved };
+    const machineChange = this.hasOtherMachine && { suspicion: 'the machine is another one' };
+    const cloneFields = { earlierStarts, clones, isCopied, ...machineChange };
     const nonces = this.attempt(bootNonce);
     const acceptors = [...this.acceptors.values()];
     const offlineFields = this.offline === undefined ? {} : { offlineMarks: this.offline };
@@ -71,14 +71,14 @@ export class SimDisk implements Disk {
       nonces,
       acceptors,
       ...offlineFields,
-      ...copies,
+      ...cloneFields,
     };
   }
 
   commitAcceptor(record: AcceptorRecord<Estate>): void {
     const next = new Map(this.acceptors);
     this.acceptors = next.set(`${record.owner} ${record.set.epoch}`, record);
-    this.remember();
+    this.saveSnapshot();
   }
 
   dropAcceptor(owner: string, epoch: number): void {
@@ -87,7 +87,7 @@ export class SimDisk implements Disk {
     const next = new Map(this.acceptors);
     next.delete(`${owner} ${epoch}`);
     this.acceptors = next;
-    this.remember();
+    this.saveSnapshot();
   }
 
   setNotes(notes: ReadonlyMap<string, string>): boolean {
@@ -95,7 +95,7 @@ export class SimDisk implements Disk {
     return !this.isFull;
   }
 
-  private remember(): void {
+  private saveSnapshot(): void {
     const { register, updates, acceptors, attempted, notes, offline, checkpoint } = this;
     const rest = { acceptors, attempted, notes, offline, checkpoint };
     this.history.push({ register, updates: updates.length, nameLog: this.nameLog, ...rest });
@@ -105,17 +105,19 @@ export class SimDisk implements Disk {
     this.flushed = this.updates.length;
     this.checkpoint = bytes;
     this.isCompacted = false;
-    this.remember();
+    this.saveSnapshot();
   }
 
   compact(updates: readonly Update[]): void {
     if (this.isFull) return;
-    const first = this.history.findLastIndex((state) => this.replaced.has(state)) + 1;
-    for (const state of this.history.slice(first)) this.replaced.set(state, this.updates);
+    const first =
+      this.history.findLastIndex((state) => this.updatesBeforeCompaction.has(state)) + 1;
+    for (const state of this.history.slice(first))
+      this.updatesBeforeCompaction.set(state, this.updates);
     this.updates = [...updates];
     this.flushed = updates.length;
     this.isCompacted = true;
-    this.remember();
+    this.saveSnapshot();
   }
 
   commit(register: Versioned | undefined, update: Update | undefined): void {
@@ -123,21 +125,21 @@ export class SimDisk implements Disk {
     this.flushed = this.updates.length;
     if (register === undefined) return;
     this.register = register;
-    this.remember();
+    this.saveSnapshot();
   }
 
   storeLater(update: Update, nowMs: number): void {
-    this.flushLate(nowMs);
-    if (this.flushed === this.updates.length) this.waitsSinceMs = nowMs;
+    this.flushIfDue(nowMs);
+    if (this.flushed === this.updates.length) this.unflushedSinceMs = nowMs;
     this.updates.push(update);
   }
 
-  private flushLate(nowMs: number): void {
-    if (nowMs - this.waitsSinceMs >= lateMs) this.flushed = this.updates.length;
+  private flushIfDue(nowMs: number): void {
+    if (nowMs - this.unflushedSinceMs >= flushDelayMs) this.flushed = this.updates.length;
   }
 
   crash(losesUnflushed: boolean, nowMs: number): readonly Update[] {
-    this.flushLate(nowMs);
+    this.flushIfDue(nowMs);
     const lost = losesUnflushed ? this.updates.splice(this.flushed) : [];
     this.flushed = this.updates.length;
     return lost;
@@ -155,12 +157,12 @@ export class SimDisk implements Disk {
 
   updatesBefore(writes: number): readonly Update[] {
     const state = this.history[Math.max(0, this.history.length - 1 - writes)] as Snapshot;
-    return (this.replaced.get(state) ?? this.updates).slice(0, state.updates);
+    return (this.updatesBeforeCompaction.get(state) ?? this.updates).slice(0, state.updates);
   }
 
   keepsNotes(writes: number): boolean {
     const at = Math.max(0, this.history.length - 1 - writes);
-    return bootOf(this.notes) === bootOf(this.history[at]?.notes ?? new Map());
+    return journalBootId(this.notes) === journalBootId(this.history[at]?.notes ?? new Map());
   }
 
   forgottenBy(writes: number): readonly AcceptorRecord<Estate>[] {
@@ -176,7 +178,7 @@ export class SimDisk implements Disk {
     const state = this.history[at] as Snapshot;
     const { register, acceptors, attempted, notes } = state;
     this.updates = [...this.updatesBefore(writes)];
-    this.replaced.delete(state);
+    this.updatesBeforeCompaction.delete(state);
     this.acceptors = acceptors;
     this.attempted = attempted;
     this.nameLog = state.nameLog;
@@ -204,7 +206,7 @@ export class SimDisk implements Disk {
     this.offline = undefined;
     this.checkpoint = undefined;
     this.isCompacted = true;
-    this.remember();
+    this.saveSnapshot();
   }
 
   copy(): SimDisk {
@@ -224,6 +226,6 @@ export class SimDisk implements Disk {
 }
 
 /** The boot to which the block journal belongs. Undefined if the journal is empty. */
-function bootOf(notes: ReadonlyMap<string, string>): string | undefined {
-  return notes.get(notesNumber)?.split(' ')[1];
+function journalBootId(notes: ReadonlyMap<string, string>): string | undefined {
+  return notes.get(journalCounterKey)?.split(' ')[1];
 }

@@ -4,7 +4,7 @@ import type { Replica, Update } from '../../replica/types.ts';
 import type { Disk, Machine, Memory } from '../contract/index.ts';
 
 /** How a `forget` ended. */
-export type Forgotten = Extract<ClusterEvent, { readonly type: 'forgotten' }>;
+export type ForgetOutcome = Extract<ClusterEvent, { readonly type: 'forgotten' }>;
 
 /** Carries the replica across restarts of one machine's agent. Unrelated to the handover of a VM's address. */
 export interface Handover extends Memory {
@@ -26,7 +26,7 @@ export interface InnerMachine extends Machine {
   /** The type of input that caused the pending write, for the coverage table. */
   readonly cause: string;
   /** The results of the `forget` commands on this node. */
-  readonly forgotten: Forgotten[];
+  readonly forgotten: ForgetOutcome[];
   /** Schedules a tick at this time on the node's own clock, replacing any earlier timer. */
   wakeAt(localMs: number): void;
 }

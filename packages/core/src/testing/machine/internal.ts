@@ -1,2 +1,2 @@
 /** For the other folders of the simulator. Unlike index.ts, this is not a public entry point. */
-export { isForgetPending, isForgetUnderWay, outcomesOf, refusalSettlesMs } from './response.ts';
+export { forgetOutcomes, isForgetPending, isForgetUnderWay, refusalSettlesMs } from './response.ts';

@@ -11,18 +11,18 @@ export interface ModelBlock {
   readonly block: number;
   readonly pool: string;
   readonly prefix: Cidr;
-  where: 'absent' | 'open' | 'draining';
+  location: 'absent' | 'open' | 'draining';
   /** True if the block's marker exists, which shows that no wipe has deleted its claims. */
   hasMarker: boolean;
   /** The block was prepared but not yet opened, so no container has an address in it. */
-  isAside: boolean;
+  isStaged: boolean;
   /** True if the block was in reserve until this agent process decided to open it. */
   isNew: boolean;
   /** True if this agent process has reported the block's withdrawal, so that opening it again counts as a new block. */
-  withdrawnHere: boolean;
+  isWithdrawnThisStart: boolean;
   goal: Goal | undefined;
   used: number;
-  freedMs: number;
+  lastReleaseMs: number;
 }
 
 /** The cooldown, in milliseconds. */
@@ -32,89 +32,92 @@ export const addressCooldownMs = 30_000;
  * True if the agent cannot trust the block journal's entry that this block was withdrawn: the block should open, and
  * the run directory was wiped. The database may have been rolled back too, to a time before the block was reopened.
  */
-export function isDoubtful(each: ModelBlock, notes: ModelNotes): boolean {
-  const isToOpen = each.goal === 'publish' || each.goal === 'reopen';
-  return isToOpen && !each.withdrawnHere && notes.isDirectoryLost;
+export function isWithdrawalInDoubt(block: ModelBlock, notes: ModelNotes): boolean {
+  const shouldOpen = block.goal === 'publish' || block.goal === 'reopen';
+  return shouldOpen && !block.isWithdrawnThisStart && notes.isDirectoryLost;
 }
 
-type Lost = Extract<RunEvent, { readonly type: 'wiped' }>['lost'];
+type LossKind = Extract<RunEvent, { readonly type: 'wiped' }>['lost'];
 /** The result of one step: an event for the agent, or a state that needs no report. */
-type Step = 'closed' | 'waiting' | Exclude<RunEvent, { readonly type: 'usage' | 'lossAccepted' }>;
+type StepResult =
+  | 'closed'
+  | 'waiting'
+  | Exclude<RunEvent, { readonly type: 'usage' | 'lossAccepted' }>;
 
 /** Moves a block one step towards its block goal, and returns the result of that step. */
-export function advance(each: ModelBlock, notes: ModelNotes, nowMs: number): Step {
-  if (each.where !== 'absent' && !each.hasMarker) {
-    each.where = 'draining';
-    return wiped(each, 'entries');
+export function advance(block: ModelBlock, notes: ModelNotes, nowMs: number): StepResult {
+  if (block.location !== 'absent' && !block.hasMarker) {
+    block.location = 'draining';
+    return wipedEvent(block, 'entries');
   }
-  if (each.goal === 'withdraw') return withdraw(each, notes, nowMs);
-  if (each.goal === 'close') return close(each, notes);
-  const note = notes.get(each.block);
-  if (each.goal === 'reopen' && each.where === 'draining' && note !== 'removed') {
-    if (!notes.set(each.block, 'open')) return 'waiting';
-    each.where = 'open';
-    return { type: 'published', pool: each.pool, prefix: each.prefix };
+  if (block.goal === 'withdraw') return withdraw(block, notes, nowMs);
+  if (block.goal === 'close') return close(block, notes);
+  const note = notes.get(block.block);
+  if (block.goal === 'reopen' && block.location === 'draining' && note !== 'removed') {
+    if (!notes.set(block.block, 'open')) return 'waiting';
+    block.location = 'open';
+    return { type: 'published', pool: block.pool, prefix: block.prefix };
   }
   // Finish a withdrawal that an earlier agent process began.
-  if (note === 'draining') return withdraw(each, notes, nowMs);
-  const isAnew = each.isNew || (each.withdrawnHere && each.goal === 'publish');
-  if (note === 'removed' && !isAnew) return withdraw(each, notes, nowMs);
-  if (note === 'closed' || each.where === 'draining') return withdraw(each, notes, nowMs);
-  const lossEvent = each.where === 'absent' ? lost(each, notes) : undefined;
+  if (note === 'draining') return withdraw(block, notes, nowMs);
+  const opensAsNew = block.isNew || (block.isWithdrawnThisStart && block.goal === 'publish');
+  if (note === 'removed' && !opensAsNew) return withdraw(block, notes, nowMs);
+  if (note === 'closed' || block.location === 'draining') return withdraw(block, notes, nowMs);
+  const lossEvent = block.location === 'absent' ? detectLoss(block, notes) : undefined;
   if (lossEvent !== undefined) return lossEvent;
-  each.isAside = each.where === 'absent';
-  if (!notes.set(each.block, 'open')) return 'waiting';
-  each.isAside = false;
-  each.hasMarker = true;
-  each.where = 'open';
-  return { type: 'published', pool: each.pool, prefix: each.prefix };
+  block.isStaged = block.location === 'absent';
+  if (!notes.set(block.block, 'open')) return 'waiting';
+  block.isStaged = false;
+  block.hasMarker = true;
+  block.location = 'open';
+  return { type: 'published', pool: block.pool, prefix: block.prefix };
 }
 
-/** The `wiped` event for a block without a directory. Undefined if no container can have an address in it. */
-function lost(each: ModelBlock, notes: ModelNotes): Step | undefined {
-  const note = notes.get(each.block);
-  if (each.isAside || note === 'removed') return undefined;
-  if (note !== undefined || each.hasMarker) return wiped(each, 'block');
-  return notes.isDirectoryLost && !each.isNew ? wiped(each, 'notes') : undefined;
+/** The `wipedEvent` event for a block without a directory. Undefined if no container can have an address in it. */
+function detectLoss(block: ModelBlock, notes: ModelNotes): StepResult | undefined {
+  const note = notes.get(block.block);
+  if (block.isStaged || note === 'removed') return undefined;
+  if (note !== undefined || block.hasMarker) return wipedEvent(block, 'block');
+  return notes.isDirectoryLost && !block.isNew ? wipedEvent(block, 'notes') : undefined;
 }
 
-function withdraw(each: ModelBlock, notes: ModelNotes, nowMs: number): Step {
-  if (each.where === 'absent') return absent(each, notes);
-  const isOut = notes.get(each.block) === 'removed';
+function withdraw(block: ModelBlock, notes: ModelNotes, nowMs: number): StepResult {
+  if (block.location === 'absent') return withdrawAbsent(block, notes);
+  const isRemoved = notes.get(block.block) === 'removed';
   // Close the block first, so that a failed journal write cannot keep it open.
-  each.where = 'draining';
-  if (!notes.set(each.block, isOut ? 'removed' : 'draining')) return 'waiting';
-  if (each.used > 0 || nowMs < each.freedMs + addressCooldownMs) return 'waiting';
-  if (!notes.set(each.block, 'removed')) return 'waiting';
-  return withdrawn(each);
+  block.location = 'draining';
+  if (!notes.set(block.block, isRemoved ? 'removed' : 'draining')) return 'waiting';
+  if (block.used > 0 || nowMs < block.lastReleaseMs + addressCooldownMs) return 'waiting';
+  if (!notes.set(block.block, 'removed')) return 'waiting';
+  return markWithdrawn(block);
 }
 
-function close(each: ModelBlock, notes: ModelNotes): Step {
-  const note = notes.get(each.block);
-  if (each.where === 'absent') {
-    const isNew = note === undefined && lost(each, notes) === undefined;
-    return isNew ? 'closed' : absent(each, notes);
+function close(block: ModelBlock, notes: ModelNotes): StepResult {
+  const note = notes.get(block.block);
+  if (block.location === 'absent') {
+    const isNew = note === undefined && detectLoss(block, notes) === undefined;
+    return isNew ? 'closed' : withdrawAbsent(block, notes);
   }
   const next = note === 'draining' || note === 'removed' ? note : 'closed';
   // Close the block first, so that a failed journal write cannot keep it open.
-  each.where = 'draining';
-  return notes.set(each.block, next) ? 'closed' : 'waiting';
+  block.location = 'draining';
+  return notes.set(block.block, next) ? 'closed' : 'waiting';
 }
 
-function absent(each: ModelBlock, notes: ModelNotes): Step {
-  const lossEvent = lost(each, notes);
+function withdrawAbsent(block: ModelBlock, notes: ModelNotes): StepResult {
+  const lossEvent = detectLoss(block, notes);
   if (lossEvent !== undefined) return lossEvent;
-  const isNoted = notes.get(each.block) !== undefined;
-  return isNoted && !notes.set(each.block, 'removed') ? 'waiting' : withdrawn(each);
+  const isInJournal = notes.get(block.block) !== undefined;
+  return isInJournal && !notes.set(block.block, 'removed') ? 'waiting' : markWithdrawn(block);
 }
 
-function withdrawn(each: ModelBlock): Step {
-  each.where = 'absent';
-  each.isAside = false;
-  each.hasMarker = false;
-  return { type: 'withdrawn', pool: each.pool, prefix: each.prefix };
+function markWithdrawn(block: ModelBlock): StepResult {
+  block.location = 'absent';
+  block.isStaged = false;
+  block.hasMarker = false;
+  return { type: 'withdrawn', pool: block.pool, prefix: block.prefix };
 }
 
-function wiped({ pool, prefix }: ModelBlock, what: Lost): Step {
-  return { type: 'wiped', pool, prefix, lost: what };
+function wipedEvent({ pool, prefix }: ModelBlock, lossKind: LossKind): StepResult {
+  return { type: 'wiped', pool, prefix, lost: lossKind };
 }

@@ -19,12 +19,12 @@ import {
   addressCooldownMs,
   advance,
   type Goal,
-  isDoubtful,
+  isWithdrawalInDoubt,
   type ModelBlock,
 } from './modelBlocks.ts';
 import { ModelNotes, type Note } from './modelNotes.ts';
 
-const taken = Number.POSITIVE_INFINITY;
+const allocatedSentinel = Number.POSITIVE_INFINITY;
 
 interface Directory extends ModelBlock {
   /** The number of the agent's latest request to change this block, or 0. Events about the block carry it. */
@@ -32,8 +32,8 @@ interface Directory extends ModelBlock {
   isReported: boolean;
   wiped: Extract<RunEvent, { readonly type: 'wiped' }> | undefined;
   cursor: number;
-  /** For each address, the time at which its cooldown ends, or `taken` while it is allocated. */
-  readonly untilMs: Float64Array;
+  /** For each address, the time at which its cooldown ends, or `allocatedSentinel` while it is allocated. */
+  readonly cooldownEndsMs: Float64Array;
 }
 
 /** The model run directory, kept as a table of blocks. */
@@ -46,7 +46,7 @@ export class ModelRunDir implements RunDir {
   private readonly notes: ModelNotes;
   private events: RunEvent[] = [];
   private usageChanged = false;
-  private searches = 0;
+  private searchCount = 0;
   /** Numbers of addresses that pools exclude. */
   private excluded: readonly BlockRange[] = [];
 
@@ -57,8 +57,8 @@ export class ModelRunDir implements RunDir {
 
   get isWaiting(): boolean {
     if (this.usageChanged || this.events.length > 0) return true;
-    for (const each of this.directories) {
-      if (each.goal !== undefined && !each.isReported) return true;
+    for (const directory of this.directories) {
+      if (directory.goal !== undefined && !directory.isReported) return true;
     }
     return false;
   }
@@ -72,43 +72,43 @@ export class ModelRunDir implements RunDir {
     _handover?: unknown,
     number?: number,
   ): void {
-    const each = this.directory(pool, prefix);
-    const request = number ?? each.request;
-    each.request = request;
-    if (each.wiped !== undefined) {
-      this.events.push({ ...each.wiped, request });
+    const directory = this.directory(pool, prefix);
+    const request = number ?? directory.request;
+    directory.request = request;
+    if (directory.wiped !== undefined) {
+      this.events.push({ ...directory.wiped, request });
       return;
     }
-    if (each.goal === 'withdraw' && goal !== 'withdraw') return;
+    if (directory.goal === 'withdraw' && goal !== 'withdraw') return;
     // Keep the block open if a container has got an address in it since the agent saw it empty.
-    const isOpened = each.goal === 'publish' || each.goal === 'reopen';
-    if (goal === 'withdraw' && isOpened && each.where === 'open' && each.used > 0) {
+    const isOpened = directory.goal === 'publish' || directory.goal === 'reopen';
+    if (goal === 'withdraw' && isOpened && directory.location === 'open' && directory.used > 0) {
       this.usageChanged = true;
       this.events.push({ type: 'published', pool, prefix, request });
       return;
     }
-    each.goal = goal;
-    each.isNew = isNew;
-    each.isReported = false;
-    if (goal === 'close') advance(each, this.notes, 0);
+    directory.goal = goal;
+    directory.isNew = isNew;
+    directory.isReported = false;
+    if (goal === 'close') advance(directory, this.notes, 0);
   }
 
   poll(nowMs: number): readonly RunEvent[] {
     const events = this.events.splice(0);
-    for (const each of this.directories) {
-      if (each.where !== 'absent' && !each.hasMarker) each.goal ??= 'close';
-      if (each.goal === undefined || each.isReported) continue;
-      const step = advance(each, this.notes, nowMs);
+    for (const directory of this.directories) {
+      if (directory.location !== 'absent' && !directory.hasMarker) directory.goal ??= 'close';
+      if (directory.goal === undefined || directory.isReported) continue;
+      const step = advance(directory, this.notes, nowMs);
       if (step === 'waiting') continue;
-      each.isReported = true;
+      directory.isReported = true;
       if (step === 'closed') continue;
-      const { request } = each;
-      if (step.type === 'withdrawn' && isDoubtful(each, this.notes))
+      const { request } = directory;
+      if (step.type === 'withdrawn' && isWithdrawalInDoubt(directory, this.notes))
         events.push({ ...step, type: 'wiped', lost: 'notes', request });
-      if (step.type === 'withdrawn') each.goal = undefined;
-      if (step.type === 'withdrawn') each.withdrawnHere = true;
-      if (step.type === 'published') each.withdrawnHere = false;
-      if (step.type === 'wiped') each.wiped = step;
+      if (step.type === 'withdrawn') directory.goal = undefined;
+      if (step.type === 'withdrawn') directory.isWithdrawnThisStart = true;
+      if (step.type === 'published') directory.isWithdrawnThisStart = false;
+      if (step.type === 'wiped') directory.wiped = step;
       events.push({ ...step, request });
     }
     if (this.usageChanged) {
@@ -121,32 +121,35 @@ export class ModelRunDir implements RunDir {
   stock(pool: string, excluded: readonly Cidr[], nowMs: number): readonly BlockStock[] {
     const ranges = excluded.map((prefix) => this.space.numbersOf(pool, prefix));
     return this.directories
-      .filter((each) => each.pool === pool && each.where !== 'absent')
-      .map(({ block, prefix, used, untilMs, freedMs }) => {
+      .filter((directory) => directory.pool === pool && directory.location !== 'absent')
+      .map(({ block, prefix, used, cooldownEndsMs, lastReleaseMs }) => {
         const free = this.space
           .addressesOf(block)
-          .filter((address) => untilMs[address & 255] !== taken && !this.isExcluded(address))
+          .filter(
+            (address) =>
+              cooldownEndsMs[address & 255] !== allocatedSentinel && !this.isExcluded(address),
+          )
           .filter((address) => !ranges.some(({ from, to }) => address >= from && address < to));
-        const cooldownMs = used > 0 ? 0 : Math.max(0, freedMs + addressCooldownMs - nowMs);
+        const cooldownMs = used > 0 ? 0 : Math.max(0, lastReleaseMs + addressCooldownMs - nowMs);
         return { prefix, used, free: free.length, cooldownMs };
       });
   }
 
   agentStarted(): readonly BlockUsage[] {
     this.events = [];
-    const inPlace = new Map<number, Note>();
-    for (const each of this.directories) {
-      if (each.where !== 'absent') inPlace.set(each.block, each.where);
-      each.request = 0;
-      each.wiped = undefined;
-      each.goal = undefined;
-      each.isReported = false;
-      each.withdrawnHere = false;
+    const directoryPhases = new Map<number, Note>();
+    for (const directory of this.directories) {
+      if (directory.location !== 'absent') directoryPhases.set(directory.block, directory.location);
+      directory.request = 0;
+      directory.wiped = undefined;
+      directory.goal = undefined;
+      directory.isReported = false;
+      directory.isWithdrawnThisStart = false;
     }
-    this.notes.start(inPlace);
+    this.notes.start(directoryPhases);
     this.usageChanged = true;
     return this.directories
-      .filter(({ where }) => where !== 'absent')
+      .filter(({ location }) => location !== 'absent')
       .map(({ pool, prefix, used }) => ({ pool, prefix, used }));
   }
 
@@ -171,9 +174,9 @@ export class ModelRunDir implements RunDir {
     const found = pools.map((pool) => this.search(pool, nowMs, more?.onlyBlocks));
     if (found.includes(-1)) return undefined;
     for (const address of found) {
-      const each = this.byBlock.get(address >> 8) as Directory;
-      each.untilMs[address & 255] = taken;
-      each.used += 1;
+      const directory = this.byBlock.get(address >> 8) as Directory;
+      directory.cooldownEndsMs[address & 255] = allocatedSentinel;
+      directory.used += 1;
     }
     this.usageChanged = true;
     this.attachments.set(attachment, found);
@@ -184,11 +187,11 @@ export class ModelRunDir implements RunDir {
     const held = this.held(attachment);
     this.attachments.delete(attachment);
     for (const address of held) {
-      const each = this.byBlock.get(address >> 8);
-      if (each?.untilMs[address & 255] !== taken) continue;
-      each.untilMs[address & 255] = nowMs + addressCooldownMs;
-      each.used -= 1;
-      each.freedMs = nowMs;
+      const directory = this.byBlock.get(address >> 8);
+      if (directory?.cooldownEndsMs[address & 255] !== allocatedSentinel) continue;
+      directory.cooldownEndsMs[address & 255] = nowMs + addressCooldownMs;
+      directory.used -= 1;
+      directory.lastReleaseMs = nowMs;
       this.usageChanged = true;
     }
     return held;
@@ -206,22 +209,23 @@ export class ModelRunDir implements RunDir {
   }
 
   wipe(): void {
-    for (const each of this.directories) {
-      each.where = 'absent';
-      each.isAside = false;
+    for (const directory of this.directories) {
+      directory.location = 'absent';
+      directory.isStaged = false;
     }
     this.tidy();
   }
 
   tidy(): void {
     this.notes.wipe();
-    for (const each of this.directories) {
-      each.hasMarker = false;
-      each.used = 0;
-      each.untilMs.forEach((untilMs, at) => {
-        if (untilMs === taken) each.untilMs[at] = 0;
+    for (const directory of this.directories) {
+      directory.hasMarker = false;
+      directory.used = 0;
+      directory.cooldownEndsMs.forEach((untilMs, at) => {
+        if (untilMs === allocatedSentinel) directory.cooldownEndsMs[at] = 0;
       });
-      if (each.goal !== undefined && each.wiped === undefined) each.isReported = false;
+      if (directory.goal !== undefined && directory.wiped === undefined)
+        directory.isReported = false;
     }
     this.attachments.clear();
     this.usageChanged = true;
@@ -231,16 +235,18 @@ export class ModelRunDir implements RunDir {
     const { directories } = this;
     const start = this.searchStart();
     for (let step = 0; step < directories.length; step += 1) {
-      const each = directories[(start + step) % directories.length] as Directory;
-      if (each.pool !== pool || each.where !== 'open' || !each.hasMarker) continue;
-      if (onlyBlocks?.includes(each.prefix) === false) continue;
-      const addresses = this.space.addressesOf(each.block);
-      if (each.used >= addresses.length) continue;
+      const directory = directories[(start + step) % directories.length] as Directory;
+      if (directory.pool !== pool || directory.location !== 'open' || !directory.hasMarker)
+        continue;
+      if (onlyBlocks?.includes(directory.prefix) === false) continue;
+      const addresses = this.space.addressesOf(directory.block);
+      if (directory.used >= addresses.length) continue;
       for (let next = 0; next < addresses.length; next += 1) {
-        const at = (each.cursor + next) % addresses.length;
+        const at = (directory.cursor + next) % addresses.length;
         const address = addresses[at] as number;
-        if ((each.untilMs[address & 255] as number) > nowMs || this.isExcluded(address)) continue;
-        each.cursor = at + 1;
+        if ((directory.cooldownEndsMs[address & 255] as number) > nowMs || this.isExcluded(address))
+          continue;
+        directory.cursor = at + 1;
         return address;
       }
     }
@@ -256,45 +262,46 @@ export class ModelRunDir implements RunDir {
    * to be withdrawn can get a container.
    */
   private searchStart(): number {
-    this.searches += 1;
-    if (this.searches % 4 !== 0) return 0;
-    return (this.searches / 4) % Math.max(1, this.directories.length);
+    this.searchCount += 1;
+    if (this.searchCount % 4 !== 0) return 0;
+    return (this.searchCount / 4) % Math.max(1, this.directories.length);
   }
 
   private usage(): readonly BlockUsage[] {
     const blocks: BlockUsage[] = [];
-    for (const { pool, prefix, used, where } of this.directories) {
-      if (used > 0) blocks.push({ pool, prefix, used, ...(where === 'open' && { isOpen: true }) });
+    for (const { pool, prefix, used, location } of this.directories) {
+      if (used > 0)
+        blocks.push({ pool, prefix, used, ...(location === 'open' && { isOpen: true }) });
     }
     return blocks;
   }
 
   private directory(pool: string, prefix: Cidr): Directory {
     const block = this.space.range(pool, prefix).from;
-    let each = this.byBlock.get(block);
-    if (each === undefined) {
-      each = {
+    let directory = this.byBlock.get(block);
+    if (directory === undefined) {
+      directory = {
         block,
         pool,
         prefix,
-        where: 'absent',
+        location: 'absent',
         hasMarker: false,
-        isAside: false,
+        isStaged: false,
         isNew: false,
-        withdrawnHere: false,
+        isWithdrawnThisStart: false,
         goal: undefined,
         request: 0,
         isReported: false,
         wiped: undefined,
         used: 0,
-        freedMs: Number.NEGATIVE_INFINITY,
+        lastReleaseMs: Number.NEGATIVE_INFINITY,
         cursor: 0,
-        untilMs: new Float64Array(256),
+        cooldownEndsMs: new Float64Array(256),
       };
-      this.byBlock.set(block, each);
-      this.directories.push(each);
+      this.byBlock.set(block, directory);
+      this.directories.push(directory);
     }
-    return each;
+    return directory;
   }
 }
 
@@ -305,14 +312,17 @@ export class ModelRunDir implements RunDir {
 function unallocatableRanges(space: Space, pools: PoolsByName): readonly BlockRange[] {
   const { spare } = space;
   if (spare === undefined) return [];
-  const books = [...pools.values()].filter((pool) => liesIn(spare, pool)).map(bookPool);
+  const parsedPools = [...pools.values()].filter((pool) => liesIn(spare, pool)).map(bookPool);
   const outside = subtract(
     prefixOf(spare.prefix),
-    books.map(({ prefix }) => prefix),
+    parsedPools.map(({ prefix }) => prefix),
   ).map((prefix) => space.numbersOf(spare.name, formatPrefix(prefix)));
-  const reserved = books.flatMap((book) =>
-    [...reservedRoles(book, book.prefix).keys()].map((value) => {
-      const from = space.numberOf(spare.name, formatAddress({ family: book.prefix.family, value }));
+  const reserved = parsedPools.flatMap((parsedPool) =>
+    [...reservedRoles(parsedPool, parsedPool.prefix).keys()].map((value) => {
+      const from = space.numberOf(
+        spare.name,
+        formatAddress({ family: parsedPool.prefix.family, value }),
+      );
       return { from, to: from + 1 };
     }),
   );

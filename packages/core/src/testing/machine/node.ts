@@ -28,16 +28,16 @@ import type {
   World,
 } from '../contract/index.ts';
 import { Clock } from '../time/index.ts';
-import { carryOut } from './carryOut.ts';
+import { performEffect } from './carryOut.ts';
 import { Confirmation, wallMsOf } from './confirmation.ts';
 import { SimContainers } from './containers.ts';
-import type { Forgotten, Handover } from './inner.ts';
+import type { ForgetOutcome, Handover } from './inner.ts';
 import { syncStickyNames } from './names.ts';
 import { publishPools } from './publishPools.ts';
-import { isArmedAfterSend, killsAmong } from './writing.ts';
+import { crashesAfterSend, crashIfDue } from './writing.ts';
 
 /** How often an heir probes addresses before a hold-down ends. */
-const everyMs = 4_000;
+const probeIntervalMs = 4_000;
 
 /**
  * Probes the addresses in hold-down periodically, until this agent stops. While faults last, running containers answer,
@@ -46,15 +46,16 @@ const everyMs = 4_000;
 function probeHoldDowns(node: Machine, clock: Clock): void {
   const { cluster, life } = node;
   const { space } = cluster;
-  cluster.after(everyMs, () => {
+  cluster.after(probeIntervalMs, () => {
     const { state } = node;
     if (state === undefined || life !== node.life) return;
     probeHoldDowns(node, clock);
     if (state.rests.size === 0 || node.pausedUntilMs > cluster.nowMs) return;
-    const reached = node.index % 4 !== 3 && cluster.healedAtMs === undefined ? cluster.nodes : [];
+    const reachableNodes =
+      node.index % 4 !== 3 && cluster.healedAtMs === undefined ? cluster.nodes : [];
     for (const { pool, prefix } of holdingsToProbe(state, clock.localMs(cluster.nowMs))) {
       const { from, to } = space.numbersOf(pool, prefix);
-      const answered = reached
+      const answered = reachableNodes
         .flatMap(({ containers }) => containers.running.flatMap(({ addresses }) => addresses))
         .filter((address) => address >= from && address < to)
         .map((address) => space.textOf(address));
@@ -70,7 +71,7 @@ export type NodeParts = Pick<
 > & { readonly countsWaiters?: boolean };
 
 /** The state that exists only while the agent runs. */
-interface Running {
+interface RunningAgent {
   readonly state: NodeState;
   readonly env: { -readonly [K in keyof Env]: Env[K] };
 }
@@ -88,7 +89,7 @@ export class SimNode implements Machine {
   /** @internal */ readonly memory: Handover;
   readonly cluster: World<SimNode>;
   readonly alarms: Alarm[] = [];
-  /** @internal */ readonly forgotten: Forgotten[] = [];
+  /** @internal */ readonly forgotten: ForgetOutcome[] = [];
   life = 0;
   isGone = false;
   isDead = false;
@@ -99,7 +100,7 @@ export class SimNode implements Machine {
   slowMs = 0;
   readonly late: Set<Input> = new Set();
   /** Counts crashes and calls of `resume`. An increase cancels the timers that deliver queued inputs. */
-  private resumed = 0;
+  private queueGeneration = 0;
   armed: Armed | undefined;
   writeErrors = 0;
   offlineBlocks?: number = 0;
@@ -118,9 +119,9 @@ export class SimNode implements Machine {
   /** @internal */ cause = '';
   /** @internal */ isLogUnconfirmed?: () => boolean;
   private readonly confirmation: Confirmation = new Confirmation();
-  private running: Running | undefined;
+  private running: RunningAgent | undefined;
   private readonly random: Random;
-  private wakes = 0;
+  private timerGeneration = 0;
   private wakeLocalMs = Number.POSITIVE_INFINITY;
   private isPolling = false;
 
@@ -171,8 +172,8 @@ export class SimNode implements Machine {
     const { member, rules, tuning, zone } = this;
     const pools = replica.pools.current;
     const state = createNode({ member, genesis, pools, register, store, tuning, rules, zone });
-    const chance = { random: () => this.random.next(), signer: this.signer };
-    this.running = { state, env: { nowMs: 0, ...chance, verify, replica } };
+    const randomAndSigner = { random: () => this.random.next(), signer: this.signer };
+    this.running = { state, env: { nowMs: 0, ...randomAndSigner, verify, replica } };
     publishPools(this);
     const found = this.run.agentStarted();
     cluster.say(() => `${this.name} starts`);
@@ -199,18 +200,18 @@ export class SimNode implements Machine {
     cluster.say(() => `${this.name} is killed (${point})`);
     cluster.crashed(point, this.cause);
     const { replica } = this.running.env;
-    this.confirmation.note(this);
+    this.confirmation.update(this);
     this.running = undefined;
     this.armed = undefined;
     replica.abandon();
     const lost = this.disk.crash(losesUnflushed, this.cluster.nowMs);
     if (lost.length > 0) this.memory.lost(replica, this.disk, lost);
     else this.memory.ended(replica);
-    this.wakes += 1;
+    this.timerGeneration += 1;
     this.isPolling = false;
     this.pausedUntilMs = 0;
     this.late.clear();
-    this.resumed += 1;
+    this.queueGeneration += 1;
     cluster.links.ended(this);
   }
 
@@ -219,10 +220,10 @@ export class SimNode implements Machine {
     if (running === undefined) return;
     const busyMs = this.pausedUntilMs - cluster.nowMs;
     if (busyMs > 0) {
-      const { life, resumed } = this;
+      const { life, queueGeneration } = this;
       this.late.add(input);
       cluster.after(busyMs, () => {
-        if (resumed !== this.resumed) return;
+        if (queueGeneration !== this.queueGeneration) return;
         this.late.delete(input);
         if (life === this.life) this.take(input);
       });
@@ -234,12 +235,12 @@ export class SimNode implements Machine {
 
   /** Ends a pause early. Queued inputs are processed first, in order. */
   resume(): void {
-    const late = [...this.late];
+    const queuedInputs = [...this.late];
     this.late.clear();
-    this.resumed += 1;
+    this.queueGeneration += 1;
     this.slowMs = 0;
     this.pausedUntilMs = Math.min(this.pausedUntilMs, this.cluster.nowMs);
-    for (const input of late) this.take(input);
+    for (const input of queuedInputs) this.take(input);
   }
 
   changeClock(rate: number, aheadMs: number): void {
@@ -292,44 +293,44 @@ export class SimNode implements Machine {
     if (this.isUp) for (const event of this.run.poll(this.cluster.nowMs)) this.take(event);
   };
 
-  private step(running: Running, input: Input): void {
+  private step(running: RunningAgent, input: Input): void {
     const { cluster } = this;
-    const stoodMs = this.clock.localMs(cluster.nowMs) - running.env.nowMs;
-    running.env.nowMs += stoodMs;
+    const elapsedMs = this.clock.localMs(cluster.nowMs) - running.env.nowMs;
+    running.env.nowMs += elapsedMs;
     running.env.wallMs = wallMsOf(this);
-    const isLong = stoodMs > running.state.tuning.forgetRestMs / 2;
-    if (isLong && input.type !== 'start') this.step(running, { type: 'stoodStill' });
-    const what = input.type === 'message' ? input.message.type : input.type;
-    cluster.stepping(this, what);
+    const wasSuspended = elapsedMs > running.state.tuning.forgetRestMs / 2;
+    if (wasSuspended && input.type !== 'start') this.step(running, { type: 'stoodStill' });
+    const inputType = input.type === 'message' ? input.message.type : input.type;
+    cluster.stepping(this, inputType);
     let effects: readonly Effect[];
     try {
       effects = step(running.state, this.withFreeAddresses(input), running.env).effects;
     } catch (error) {
-      cluster.violated('own', `${this.name} threw at ${what}: ${(error as Error).stack}`);
+      cluster.violated('own', `${this.name} threw at ${inputType}: ${(error as Error).stack}`);
       return;
     }
     if (input.type === 'withheld') publishPools(this);
     if (this.disk.isCopied)
       this.disk.isCopied = isUnconfirmedCopy(running.state) || this.isLogUnconfirmed?.() === true;
     cluster.stepped(this, input);
-    this.confirmation.note(this, true);
-    const kills = input.type === 'persisted' && isArmedAfterSend(this);
+    this.confirmation.update(this, true);
+    const isCrashScheduled = input.type === 'persisted' && crashesAfterSend(this);
     for (const effect of effects) {
-      if (effect.type === 'persist') this.cause = what;
-      carryOut(this, effect, this.random);
-      if (kills && killsAmong(this)) return;
+      if (effect.type === 'persist') this.cause = inputType;
+      performEffect(this, effect, this.random);
+      if (isCrashScheduled && crashIfDue(this)) return;
     }
   }
 
   /** @internal */
   wakeAt(localMs: number): void {
     this.wakeLocalMs = localMs;
-    const number = ++this.wakes;
+    const generation = ++this.timerGeneration;
     const atMs = this.clock.worldMs(localMs);
     if (atMs === Number.POSITIVE_INFINITY) return;
     // Round up to a whole millisecond in the future, as real timers do.
     this.cluster.at(Math.max(Math.ceil(atMs), Math.floor(this.cluster.nowMs) + 1), () => {
-      if (number === this.wakes) this.take({ type: 'tick' });
+      if (generation === this.timerGeneration) this.take({ type: 'tick' });
     });
   }
 }

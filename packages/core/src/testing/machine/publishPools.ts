@@ -10,7 +10,7 @@ import type { Machine } from '../contract/index.ts';
 export function publishPools({ replica, member, state, run }: Machine): void {
   if (replica === undefined || state === undefined) return;
   const current = withWithheld(
-    inZone(forContainers(replica.pools.current), internalState(state).startZone),
+    poolsForZone(containerPools(replica.pools.current), internalState(state).startZone),
     state.withheld,
   );
   const fences = replica.fences?.of(member);
@@ -23,12 +23,12 @@ export function publishPools({ replica, member, state, run }: Machine): void {
   run.setPools(new Map(pools));
 }
 
-function forContainers(pools: NodeState['pools']): NodeState['pools'] {
+function containerPools(pools: NodeState['pools']): NodeState['pools'] {
   const served = [...pools].filter(([, pool]) => !pool.durable);
   return served.length === pools.size ? pools : new Map(served);
 }
 
-function inZone(pools: NodeState['pools'], zone: string): NodeState['pools'] {
+function poolsForZone(pools: NodeState['pools'], zone: string): NodeState['pools'] {
   if ([...pools.values()].every((pool) => pool.zone === undefined)) return pools;
   return new Map([...pools].map(([name, pool]) => [name, poolInZone(pool, zone)]));
 }
@@ -40,9 +40,9 @@ function withWithheld(
   if (withheld === undefined) return pools;
   return new Map(
     [...pools].map(([name, pool]) => {
-      const more = withheld.get(name)?.map(formatPrefix) ?? [];
-      const exclude = [...(pool.exclude ?? []), ...more];
-      return [name, more.length === 0 ? pool : { ...pool, exclude }];
+      const withheldPrefixes = withheld.get(name)?.map(formatPrefix) ?? [];
+      const exclude = [...(pool.exclude ?? []), ...withheldPrefixes];
+      return [name, withheldPrefixes.length === 0 ? pool : { ...pool, exclude }];
     }),
   );
 }

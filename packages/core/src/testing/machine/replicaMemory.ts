@@ -11,7 +11,7 @@ import type { SharedReplica } from '../shelf/index.ts';
 import type { Handover } from './inner.ts';
 
 /** A snapshot of a replica that had received the first `updates` updates of its disk. */
-interface Durable {
+interface DurableSnapshot {
   readonly replica: PlainReplica;
   readonly snapshot: PlainSnapshot;
   readonly updates: number;
@@ -19,12 +19,12 @@ interface Durable {
 
 /**
  * A cached ledger that a restart can reuse. `updates` is how many of the disk's updates it contains, counted from the
- * oldest. `others` has the ids of its additional entries.
+ * oldest. `extraEntryIds` has the ids of its additional entries.
  */
-interface Spare {
+interface CachedLedger {
   readonly ledger: Ledger;
   readonly updates: number;
-  readonly others: readonly RecordId[];
+  readonly extraEntryIds: readonly RecordId[];
 }
 
 /** Builds a ledger or a replica when the cached one cannot be reused. */
@@ -47,9 +47,9 @@ export class ReplicaMemory implements Handover {
   private readonly source: ReplicaSource;
   private cachedReplica: Replica | undefined;
   /** How many of the disk's updates the running replica, or `cachedReplica`, is known to have. */
-  private known = 0;
-  private durable: Durable | undefined;
-  private spare: Spare | undefined;
+  private appliedUpdates = 0;
+  private durable: DurableSnapshot | undefined;
+  private cachedLedger: CachedLedger | undefined;
   private isNew = true;
 
   constructor(source: ReplicaSource) {
@@ -57,7 +57,7 @@ export class ReplicaMemory implements Handover {
   }
 
   committed(replica: Replica, updates: number): void {
-    this.known = updates;
+    this.appliedUpdates = updates;
     if (!(replica instanceof PlainReplica)) return;
     this.durable = { replica, snapshot: replica.snapshot(), updates };
   }
@@ -72,19 +72,20 @@ export class ReplicaMemory implements Handover {
     if (durable === undefined || durable.updates > disk.updates.length) return this.forget();
     const { view, registers, admissions, pools, rulings, fences } = replica;
     const ledger = { view, registers, admissions, pools, rulings, fences };
-    const others = placesInLedger(updates).map(({ id }) => id);
-    const next = others.length === 0 ? ledger : this.ledgerOf(durable, disk);
+    const extraEntryIds = ledgerEntries(updates).map(({ id }) => id);
+    const next = extraEntryIds.length === 0 ? ledger : this.ledgerOf(durable, disk);
     this.cachedReplica = durable.replica.reopened(durable.snapshot, next);
-    this.known = durable.updates;
-    if (others.length > 0) this.spare = { ledger, updates: durable.updates, others };
+    this.appliedUpdates = durable.updates;
+    if (extraEntryIds.length > 0)
+      this.cachedLedger = { ledger, updates: durable.updates, extraEntryIds };
   }
 
   open(disk: Disk): Replica {
     const replica = this.cachedReplica ?? this.load(disk);
     // Apply the stored updates that the replica lacks, as when the agent was killed just after a write.
-    for (const update of disk.updates.slice(this.known)) replica.receive(update);
+    for (const update of disk.updates.slice(this.appliedUpdates)) replica.receive(update);
     this.cachedReplica = undefined;
-    this.known = disk.updates.length;
+    this.appliedUpdates = disk.updates.length;
     return replica;
   }
 
@@ -95,33 +96,33 @@ export class ReplicaMemory implements Handover {
   private load(disk: Disk): Replica {
     if (this.isNew) {
       const ledger = this.source.ledger();
-      for (const { entry } of placesInLedger(disk.updates)) addToLedger(ledger, entry);
-      this.spare = { ledger, updates: disk.updates.length, others: [] };
+      for (const { entry } of ledgerEntries(disk.updates)) addToLedger(ledger, entry);
+      this.cachedLedger = { ledger, updates: disk.updates.length, extraEntryIds: [] };
       this.isNew = false;
     }
-    this.known = disk.updates.length;
+    this.appliedUpdates = disk.updates.length;
     return this.source.load(disk);
   }
 
   forget(): void {
     this.cachedReplica = undefined;
     this.durable = undefined;
-    this.spare = undefined;
+    this.cachedLedger = undefined;
   }
 
   /** A ledger of exactly the durable entries. Reuses the spare one if it contains no others. */
-  private ledgerOf({ snapshot, updates }: Durable, disk: Disk): Ledger {
-    const isUsable = this.spare?.others.every((id) => snapshot.has(id)) === true;
-    const spare = isUsable ? this.spare : undefined;
-    const ledger = spare?.ledger ?? this.source.ledger();
-    const missing = disk.updates.slice(spare?.updates ?? 0, updates);
-    for (const { entry } of placesInLedger(missing)) addToLedger(ledger, entry);
+  private ledgerOf({ snapshot, updates }: DurableSnapshot, disk: Disk): Ledger {
+    const isUsable = this.cachedLedger?.extraEntryIds.every((id) => snapshot.has(id)) === true;
+    const cached = isUsable ? this.cachedLedger : undefined;
+    const ledger = cached?.ledger ?? this.source.ledger();
+    const missing = disk.updates.slice(cached?.updates ?? 0, updates);
+    for (const { entry } of ledgerEntries(missing)) addToLedger(ledger, entry);
     return ledger;
   }
 }
 
 /** The log entries that affect a ledger: all except announcements. */
-function placesInLedger(updates: readonly Update[]): readonly Place[] {
+function ledgerEntries(updates: readonly Update[]): readonly Place[] {
   return updates.flatMap((update) =>
     update instanceof Uint8Array
       ? []
@@ -176,12 +177,12 @@ export function compact(disk: Disk, replica: Replica): void {
  */
 export class SharedMemory implements Handover {
   losses = 0;
-  private readonly make: (disk: Disk) => SharedReplica;
+  private readonly createReplica: (disk: Disk) => SharedReplica;
   private current: SharedReplica | undefined;
 
   /** `make` must return a replica without entries. */
   constructor(make: (disk: Disk) => SharedReplica) {
-    this.make = make;
+    this.createReplica = make;
   }
 
   committed(): void {}
@@ -199,7 +200,7 @@ export class SharedMemory implements Handover {
   forget(): void {}
 
   open(disk: Disk): Replica {
-    const replica = this.make(disk);
+    const replica = this.createReplica(disk);
     const places = disk.updates.flatMap((update) =>
       update instanceof Uint8Array ? [] : update.places,
     );

@@ -9,7 +9,7 @@ import { publishPools } from './publishPools.ts';
 import { compact } from './replicaMemory.ts';
 
 /** How long it takes until a machine that has left, or was forgotten, is switched off, milliseconds. */
-const stopMs = 1_000;
+const powerOffDelayMs = 1_000;
 
 /** The time after which a refused `forget` has no more messages in flight, in milliseconds. */
 export const refusalSettlesMs = 60_000;
@@ -18,7 +18,7 @@ export const refusalSettlesMs = 60_000;
  * Handles an agent's event: passes alarms to the checkers and pool changes to the plugin. Switches off a node that has
  * left, or reports that it was forgotten while it ran.
  */
-export function respond(node: InnerMachine, event: ClusterEvent): void {
+export function handleAgentEvent(node: InnerMachine, event: ClusterEvent): void {
   const { cluster } = node;
   if (event.type === 'alarm') {
     cluster.alarmed(node, event.alarm);
@@ -26,7 +26,7 @@ export function respond(node: InnerMachine, event: ClusterEvent): void {
       switchOff(node, 'forgotten');
     if (needsConfirmation(event.alarm)) confirmLater(node);
   }
-  if (event.type === 'checkpoint') tookCheckpoint(node, event);
+  if (event.type === 'checkpoint') onCheckpointTaken(node, event);
   if (event.type === 'pools' || event.type === 'fences') publishPools(node);
   if (event.type === 'clones') node.disk.clones = event.record;
   if (event.type === 'names') publishNames(node);
@@ -37,18 +37,18 @@ export function respond(node: InnerMachine, event: ClusterEvent): void {
   if (event.type === 'forgotten') {
     node.forgotten.push(event);
     if (event.outcome === 'refused')
-      cluster.after(refusalSettlesMs, () => withdraw(cluster, event.member));
+      cluster.after(refusalSettlesMs, () => clearWrongForget(cluster, event.member));
   }
   if (event.type === 'left' && node.isLeaving) switchOff(node, 'left');
 }
 
 /** After a mistaken `forget` was refused without any effect, stops excusing violations for that member. */
-function withdraw(cluster: World, member: string): void {
+function clearWrongForget(cluster: World, member: string): void {
   if (!isForgetUnderWay(cluster, member)) cluster.wronglyForgotten.delete(member);
 }
 
 /** The outcomes that a machine's agents have reported for `forget` commands, oldest first. */
-export function outcomesOf(node: Machine): InnerMachine['forgotten'] {
+export function forgetOutcomes(node: Machine): InnerMachine['forgotten'] {
   return (node as InnerMachine).forgotten;
 }
 
@@ -81,7 +81,7 @@ function isSealAccepted({ nodes }: World, member: string): boolean {
 
 function switchOff(node: Machine, point: string): void {
   const { life } = node;
-  node.cluster.after(stopMs, () => {
+  node.cluster.after(powerOffDelayMs, () => {
     if (life === node.life && node.isUp && !node.neglect.isLeftOn) bury(node, point);
   });
 }
@@ -96,13 +96,13 @@ export function bury(node: Machine, point: string): void {
 }
 
 /** The milliseconds that the operator takes to react to a checkpoint alarm, and between later checks. */
-const reactionMs = 120_000;
+const operatorDelayMs = 120_000;
 
 /** For each machine whose alarm the operator is handling, the agent's start count at that time. */
-const attended = new WeakMap<InnerMachine, number>();
+const handledAtStart = new WeakMap<InnerMachine, number>();
 
 /** Compacts the stored updates after a checkpoint, as the real agent does, and tells the checkers. */
-function tookCheckpoint(node: InnerMachine, taken: TakenCheckpoint): void {
+function onCheckpointTaken(node: InnerMachine, taken: TakenCheckpoint): void {
   const { replica, disk, cluster } = node;
   if (replica !== undefined) compact(disk, replica);
   cluster.tookCheckpoint?.(node, taken);
@@ -119,12 +119,12 @@ function needsConfirmation({ code, cause }: Alarm): boolean {
  */
 function confirmLater(node: InnerMachine): void {
   const { cluster, life } = node;
-  if (attended.get(node) === life) return;
-  attended.set(node, life);
-  cluster.after(reactionMs, () => {
+  if (handledAtStart.get(node) === life) return;
+  handledAtStart.set(node, life);
+  cluster.after(operatorDelayMs, () => {
     const { state, replica } = node;
     if (life !== node.life || state === undefined || replica === undefined) return;
-    attended.delete(node);
+    handledAtStart.delete(node);
     const { offered } = checkpointStatus(state, { replica });
     if (offered === undefined || ![...state.alarms.values()].some(needsConfirmation)) return;
     confirmLater(node);

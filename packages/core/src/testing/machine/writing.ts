@@ -6,18 +6,18 @@ import type { InnerMachine } from './inner.ts';
 
 type Persist = Extract<Effect, { type: 'persist' }>;
 type PersistCheckpoint = Extract<Effect, { type: 'persistCheckpoint' }>;
-type Keep = Extract<Effect, { type: 'persistAcceptor' }>;
+type PersistAcceptor = Extract<Effect, { type: 'persistAcceptor' }>;
 
 /** Calls back after a disk latency of up to `maxLatencyMs`, unless the agent is killed first. */
 function afterLatency(
   node: InnerMachine,
   maxLatencyMs: number,
   random: Random,
-  then: () => void,
+  callback: () => void,
 ): void {
   const { life } = node;
   node.cluster.after(0.1 + random.next() * maxLatencyMs, () => {
-    if (life === node.life && node.isUp) then();
+    if (life === node.life && node.isUp) callback();
   });
 }
 
@@ -31,29 +31,40 @@ function failsToWrite({ cluster, disk, writeErrors }: InnerMachine, random: Rand
 
 /** Starts a write; it is stored, or refused, some milliseconds later. */
 export function persist(node: InnerMachine, effect: Persist, random: Random): void {
-  afterLatency(node, 4, random, () => persisted(node, effect, random));
+  afterLatency(node, 4, random, () => completeWrite(node, effect, random));
 }
 
-function persisted(node: InnerMachine, { write, register, update }: Persist, random: Random): void {
+function completeWrite(
+  node: InnerMachine,
+  { write, register, update }: Persist,
+  random: Random,
+): void {
   const { armed, cluster, disk, memory, replica } = node;
   if (failsToWrite(node, random)) {
     cluster.say(() => `${node.name} cannot store write ${write}`);
     return node.take({ type: 'persistFailed', write, reason: 'simulated' });
   }
-  const isLast =
-    armed !== undefined && armed.point !== 'afterSend' && isAimed(node, armed) && armed.skip-- <= 0;
-  if (isLast && armed.point === 'beforePersist') return kill(node, armed);
-  if (isLast && armed.point === 'tornWrite') return torn(node, armed);
+  const crashesNow =
+    armed !== undefined &&
+    armed.point !== 'afterSend' &&
+    matchesCrashTarget(node, armed) &&
+    armed.skip-- <= 0;
+  if (crashesNow && armed.point === 'beforePersist') return kill(node, armed);
+  if (crashesNow && armed.point === 'tornWrite') return crashMidWrite(node, armed);
   if (replica !== undefined) memory.committed(replica, disk.updates.length);
   disk.commit(register, update);
   if (register !== undefined) cluster.registers.stored(node, register);
   cluster.stored(node);
-  if (isLast) return kill(node, armed);
+  if (crashesNow) return kill(node, armed);
   node.take({ type: 'persisted', write });
 }
 
 /** Stores a register that this node guards, after the disk's latency. */
-export function persistAcceptor(node: InnerMachine, { record }: Keep, random: Random): void {
+export function persistAcceptor(
+  node: InnerMachine,
+  { record }: PersistAcceptor,
+  random: Random,
+): void {
   afterLatency(node, node.disk.voteMs ?? 2, random, () => {
     const { owner } = record;
     const { epoch } = record.set;
@@ -91,14 +102,14 @@ export function persistCheckpoint(
       return node.take({ type: 'checkpointStored', failure: 'simulated' });
     }
     const { armed, cluster, disk } = node;
-    const isAimedHere = armed !== undefined && (armed.aim ?? 'checkpoint') === 'checkpoint';
-    const isLast = isAimedHere && armed.point !== 'afterSend' && armed.skip-- <= 0;
-    if (isLast && armed.point === 'beforePersist') return kill(node, armed);
-    if (isLast && armed.point === 'tornWrite') return torn(node, armed);
+    const targetsCheckpoint = armed !== undefined && (armed.aim ?? 'checkpoint') === 'checkpoint';
+    const crashesNow = targetsCheckpoint && armed.point !== 'afterSend' && armed.skip-- <= 0;
+    if (crashesNow && armed.point === 'beforePersist') return kill(node, armed);
+    if (crashesNow && armed.point === 'tornWrite') return crashMidWrite(node, armed);
     disk.commit(undefined, update);
     disk.commitCheckpoint?.(bytes);
     cluster.stored(node);
-    if (isLast) return kill(node, armed);
+    if (crashesNow) return kill(node, armed);
     node.take({ type: 'checkpointStored' });
   });
 }
@@ -107,22 +118,22 @@ export function persistCheckpoint(
  * Power fails in the middle of a transaction. The next start either discards it because of its checksum, or finds the
  * database damaged, and then the node never starts with this key again.
  */
-function torn(node: InnerMachine, armed: Armed): void {
+function crashMidWrite(node: InnerMachine, scheduledCrash: Armed): void {
   const { cluster } = node;
-  if (armed.damages?.()) {
+  if (scheduledCrash.damages?.()) {
     node.isGone = true;
     cluster.say(() => `the database of ${node.name} is damaged`);
   }
-  kill(node, armed);
+  kill(node, scheduledCrash);
 }
 
 /** True when the agent is to be killed among the effects that follow its last write. */
-export function isArmedAfterSend(node: InnerMachine): boolean {
-  return node.armed?.point === 'afterSend' && isAimed(node, node.armed);
+export function crashesAfterSend(node: InnerMachine): boolean {
+  return node.armed?.point === 'afterSend' && matchesCrashTarget(node, node.armed);
 }
 
 /** True if the agent's last write was caused by the type of input that the scheduled crash targets. */
-function isAimed({ cause }: InnerMachine, { aim }: Armed): boolean {
+function matchesCrashTarget({ cause }: InnerMachine, { aim }: Armed): boolean {
   return aim === undefined || aim === cause;
 }
 
@@ -136,7 +147,7 @@ function kill(node: InnerMachine, { point, downMs, losesUnflushed, again }: Arme
 }
 
 /** Kills the agent among the effects that follow a write, if a crash is scheduled there. */
-export function killsAmong(node: InnerMachine): boolean {
+export function crashIfDue(node: InnerMachine): boolean {
   const { armed } = node;
   if (armed === undefined || armed.skip-- > 0) return false;
   kill(node, armed);

@@ -6,7 +6,7 @@ import { mixFaults, Random } from '../chance/index.ts';
 import type { ClusterOptions, RunOptions, Script } from '../contract/index.ts';
 import { Coverage, mustBe, mustKnow, optionNames } from '../world/index.ts';
 import type { ShrinkLimits } from './shrink.ts';
-import type { ByChance } from './simulate.ts';
+import type { RandomEvents } from './simulate.ts';
 import { simulate } from './simulate.ts';
 import { violationError } from './violationError.ts';
 
@@ -22,7 +22,7 @@ export type Preset = (seed: number) => {
 /** Options of `check`. All have defaults, and the cluster options apply to every run. */
 export interface CheckOptions
   extends Omit<ClusterOptions, 'isTraced' | 'untilMs'>,
-    Partial<ByChance> {
+    Partial<RandomEvents> {
   /** Supplies the defaults of the other options for each seed. Your `actions` and `faultEvents` are added to its own. */
   readonly preset?: Preset;
   /** A number of seeds, counted from 1, or a list of seeds. Default: 100. */
@@ -38,17 +38,18 @@ export interface CheckOptions
 }
 
 /** The options of `check` that are not cluster options. */
-const ownNames: Readonly<Record<Exclude<keyof CheckOptions, keyof ClusterOptions>, true>> = {
-  seeds: true,
-  preset: true,
-  nodes: true,
-  lastsMs: true,
-  script: true,
-  shrink: true,
-  faults: true,
-  actions: true,
-  workload: true,
-};
+const checkOptionNames: Readonly<Record<Exclude<keyof CheckOptions, keyof ClusterOptions>, true>> =
+  {
+    seeds: true,
+    preset: true,
+    nodes: true,
+    lastsMs: true,
+    script: true,
+    shrink: true,
+    faults: true,
+    actions: true,
+    workload: true,
+  };
 
 /** The summary of a `check` that found no violation. */
 export interface Checked {
@@ -69,43 +70,56 @@ export interface Checked {
 export function check(
   options: Omit<CheckOptions, 'pools' | 'spare'> & Pick<RunOptions, 'pools' | 'spare'> = {},
 ): Checked {
-  mustKnow('option', Object.keys(options), [...Object.keys(ownNames), ...optionNames]);
-  const { preset = plainMix, seeds = 100, nodes, lastsMs, script, shrink = {}, ...rest } = options;
+  mustKnow('option', Object.keys(options), [...Object.keys(checkOptionNames), ...optionNames]);
+  const {
+    preset = defaultPreset,
+    seeds = 100,
+    nodes,
+    lastsMs,
+    script,
+    shrink = {},
+    ...rest
+  } = options;
   const { faults, actions, workload, ...overrides } = rest;
   if (typeof preset !== 'function')
     throw new Error('preset must be a function: import mainMix from @hedgerow/node-agent/testing');
   const coverage = new Coverage();
   let [runs, steps, simulatedMs] = [0, 0, 0];
-  for (const seed of script === undefined ? seedsOf(seeds) : [script.seed]) {
-    const drawn = preset(seed);
-    const each = script ?? scriptOf(drawn.script);
-    const cluster = withDefaults(overrides, drawn.options);
-    const outcome = simulate(each, cluster);
+  for (const seed of script === undefined ? resolveSeeds(seeds) : [script.seed]) {
+    const defaults = preset(seed);
+    const seedScript = script ?? buildScript(defaults.script);
+    const cluster = withDefaults(overrides, defaults.options);
+    const outcome = simulate(seedScript, cluster);
     runs += 1;
     steps += outcome.steps;
     simulatedMs += outcome.simulatedMs;
     coverage.merge(outcome.cluster.coverage);
     if (outcome.violation !== undefined) {
-      throw violationError(each, { outcome, runs }, cluster, shrink);
+      throw violationError(seedScript, { outcome, runs }, cluster, shrink);
     }
   }
   return { runs, steps, simulatedMs, coverage };
 
-  function scriptOf(drawn: ReturnType<Preset>['script']): Script {
-    const presetActions = drawn.events.actions?.filter(({ atMs }) => atMs <= (lastsMs ?? atMs));
-    const events: ByChance = {
-      ...drawn.events,
+  function buildScript(defaults: ReturnType<Preset>['script']): Script {
+    const presetActions = defaults.events.actions?.filter(({ atMs }) => atMs <= (lastsMs ?? atMs));
+    const events: RandomEvents = {
+      ...defaults.events,
       ...(faults && { faults }),
       ...((presetActions ?? actions) && {
         actions: [...(presetActions ?? []), ...(actions ?? [])],
       }),
       ...(workload && { workload }),
     };
-    return { ...drawn, nodes: nodes ?? drawn.nodes, lastsMs: lastsMs ?? drawn.lastsMs, events };
+    return {
+      ...defaults,
+      nodes: nodes ?? defaults.nodes,
+      lastsMs: lastsMs ?? defaults.lastsMs,
+      events,
+    };
   }
 }
 
-const plainMix: Preset = (seed) => ({
+const defaultPreset: Preset = (seed) => ({
   script: {
     seed,
     nodes: 5,
@@ -119,15 +133,15 @@ const plainMix: Preset = (seed) => ({
  * Merges the caller's options into a preset's. A given event replaces the preset's event of the same name. Given pools
  * drop the preset's `spare` and `fillsPools`, which fit only its own pools.
  */
-function withDefaults(overrides: RunOptions, drawn: ClusterOptions): RunOptions {
-  const { spare: _, fillsPools: __, ...withoutPools } = drawn;
-  const options = { ...(overrides.pools === undefined ? drawn : withoutPools), ...overrides };
-  if (drawn.faultEvents === undefined) return options;
-  const all = [...drawn.faultEvents, ...(overrides.faultEvents ?? overrides.deeds ?? [])];
+function withDefaults(overrides: RunOptions, defaults: ClusterOptions): RunOptions {
+  const { spare: _, fillsPools: __, ...withoutPools } = defaults;
+  const options = { ...(overrides.pools === undefined ? defaults : withoutPools), ...overrides };
+  if (defaults.faultEvents === undefined) return options;
+  const all = [...defaults.faultEvents, ...(overrides.faultEvents ?? overrides.deeds ?? [])];
   return { ...options, faultEvents: [...new Map(all.map((each) => [each.name, each])).values()] };
 }
 
-function seedsOf(seeds: number | readonly number[]): readonly number[] {
+function resolveSeeds(seeds: number | readonly number[]): readonly number[] {
   if (!Array.isArray(seeds)) mustBe('whole number', 'seeds', seeds, 1);
   const list = typeof seeds === 'number' ? Array.from({ length: seeds }, (_, at) => at + 1) : seeds;
   for (const seed of list) mustBe('whole number', 'seed', seed);

@@ -8,7 +8,7 @@ import { Cluster } from '../world/index.ts';
 const minute = 60_000;
 
 /** A cluster that has run long enough to spread its space and get guardians. `spare`: addresses for new pools. */
-export function grown(size: number, seed = 7, spare?: Pool): Cluster {
+export function settledCluster(size: number, seed = 7, spare?: Pool): Cluster {
   const cluster = new Cluster(seed, size, {
     ...(spare !== undefined && { spare }),
     checkers: () => [liveOnce()],
@@ -20,7 +20,7 @@ export function grown(size: number, seed = 7, spare?: Pool): Cluster {
 }
 
 /** Powers off these machines permanently, with their containers. */
-export function lose(cluster: Cluster, lost: readonly SimNode[]): void {
+export function destroyMachines(cluster: Cluster, lost: readonly SimNode[]): void {
   for (const node of lost) {
     node.crash('gone for good', false);
     node.isGone = true;
@@ -29,27 +29,31 @@ export function lose(cluster: Cluster, lost: readonly SimNode[]): void {
   for (const { containers } of lost) while (containers.running.length > 0) containers.del(0);
 }
 
-/** Runs `forget --unsafe` on `by`, and returns the result for each lost member. */
-export function forceForget(by: SimNode, lost: readonly SimNode[], now = false): readonly string[] {
-  const { cluster } = by;
-  by.forgotten.length = 0;
+/** Runs `forget --unsafe` on `heir`, and returns the result for each lost member. */
+export function forceForget(
+  heir: SimNode,
+  lost: readonly SimNode[],
+  now = false,
+): readonly string[] {
+  const { cluster } = heir;
+  heir.forgotten.length = 0;
   tellGiveUp(
-    by,
+    heir,
     lost.map(({ member }) => member),
     now,
   );
   cluster.runUntil(cluster.nowMs + 2 * minute);
-  return by.forgotten.map(({ outcome, message }) => `${outcome}: ${message}`);
+  return heir.forgotten.map(({ outcome, message }) => `${outcome}: ${message}`);
 }
 
 /** Lists the blocks that the living nodes do not own exactly once, and any disputes or dead owners in their views. */
-export function problemsOf(
+export function ownershipProblems(
   { space, poolNames }: Cluster,
   living: readonly SimNode[],
 ): readonly string[] {
   const owners = new Map<number, string>();
   const problems: string[] = [];
-  const take = (name: string, { pool, prefix }: { pool: string; prefix: string }): void => {
+  const recordOwner = (name: string, { pool, prefix }: { pool: string; prefix: string }): void => {
     const { from, to } = space.range(pool, prefix);
     for (let block = from; block < to; block += 1) {
       const other = owners.get(block);
@@ -59,10 +63,11 @@ export function problemsOf(
   };
   for (const { name, member, disk, replica } of living) {
     const { holdings, outbox } = disk.register.estate;
-    for (const holding of holdings) take(name, holding);
+    for (const holding of holdings) recordOwner(name, holding);
     for (const { to, counter, record } of outbox) {
       const recipientEstate = living.find((node) => node.member === to)?.disk.register.estate;
-      if ((recipientEstate?.in[member] ?? 0) < counter) take(`${name} gives it`, record.body);
+      if ((recipientEstate?.in[member] ?? 0) < counter)
+        recordOwner(`${name} gives it`, record.body);
     }
     for (const { prefix } of replica?.view.disputes() ?? []) problems.push(`dispute of ${prefix}`);
     for (const { prefix, owner } of poolNames.flatMap((pool) => [

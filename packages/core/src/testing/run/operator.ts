@@ -13,16 +13,16 @@ import { bury, type SimNode } from '../machine/index.ts';
 import { isOff } from '../truth/index.ts';
 
 /** The operator gives up after following one recovery plan per machine, plus this many. */
-const sparePlans = 8;
+const extraPlans = 8;
 
 /** The time between two checks of the cluster, in milliseconds. */
 const checkIntervalMs = 30_000;
 
 /** The longest wait for a command, in milliseconds. */
-const commandMs = 300_000;
+const commandTimeoutMs = 300_000;
 
 /** The operator gives up if no node reports recovery steps for this many reclaim delays. */
-const idleDelays = 3;
+const maxIdleReclaimDelays = 3;
 
 /** Lets virtual milliseconds pass. False once the run has ended. */
 type Wait = (ms: number) => boolean;
@@ -35,42 +35,49 @@ export function followAdvice(cluster: World<SimNode>, maxSteps?: number): void {
   const random = new Random(cluster.seed, 12);
   const wait: Wait = (ms) => cluster.runUntil(cluster.nowMs + ms, maxSteps);
   const reclaimMs = Math.max(0, ...cluster.nodes.map(({ state }) => state?.tuning.reclaimMs ?? 0));
-  let plans = cluster.nodes.length + sparePlans;
-  let actedMs = cluster.nowMs;
+  let plansLeft = cluster.nodes.length + extraPlans;
+  let lastActionMs = cluster.nowMs;
   let refusal = '';
   // Switch off the machines whose agent can no longer start. The runbook for a damaged database likewise begins by
   // stopping the containers.
   for (const node of cluster.nodes)
     if (node.isGone && !node.isDead && !node.isUp) bury(node, 'advice');
   while (wait(checkIntervalMs)) {
-    const advising = cluster.nodes.filter((node) => planOf(node).length > 0);
+    const nodesWithPlans = cluster.nodes.filter((node) => recoveryPlanOf(node).length > 0);
     const problem = outOfService(cluster);
-    if (problem === undefined && advising.length === 0) return;
-    const useful = advising.filter((node) => planOf(node).some((step) => canTake(node, step)));
-    const drawn = useful[random.below(Math.max(1, useful.length))];
-    const node = useful.find(({ member }) => isSilentIn(refusal, member)) ?? drawn;
-    if (plans === 0 || cluster.nowMs - actedMs > idleDelays * reclaimMs + commandMs) {
-      const advice = advising.map((each) => `${each.name}: ${planText(planOf(each))}`).join('; ');
-      const what = problem ?? 'nodes keep advising recovery steps';
-      cluster.violated('L5', `${what}, and the advice is: ${advice || 'none'}`);
+    if (problem === undefined && nodesWithPlans.length === 0) return;
+    const actionableNodes = nodesWithPlans.filter((node) =>
+      recoveryPlanOf(node).some((step) => canPerformStep(node, step)),
+    );
+    const randomNode = actionableNodes[random.below(Math.max(1, actionableNodes.length))];
+    const node = actionableNodes.find(({ member }) => missedCensus(refusal, member)) ?? randomNode;
+    if (
+      plansLeft === 0 ||
+      cluster.nowMs - lastActionMs > maxIdleReclaimDelays * reclaimMs + commandTimeoutMs
+    ) {
+      const advice = nodesWithPlans
+        .map((each) => `${each.name}: ${planText(recoveryPlanOf(each))}`)
+        .join('; ');
+      const violation = problem ?? 'nodes keep advising recovery steps';
+      cluster.violated('L5', `${violation}, and the advice is: ${advice || 'none'}`);
       return;
     }
     if (node === undefined) continue;
-    plans -= 1;
+    plansLeft -= 1;
     const before = node.forgotten.length;
     followPlan(node, wait);
     refusal = node.forgotten.slice(before).at(-1)?.message ?? '';
-    actedMs = cluster.nowMs;
+    lastActionMs = cluster.nowMs;
   }
 }
 
 /** True if a census failed because this member did not answer. The operator then looks at that member next. */
-function isSilentIn(refusal: string, member: string): boolean {
+function missedCensus(refusal: string, member: string): boolean {
   const [, silent = ''] = /^no complete answer from ([^;]*)/.exec(refusal) ?? [];
   return silent.split(', ').includes(member);
 }
 
-function planOf({ state, replica, clock, cluster }: SimNode): readonly Remedy[] {
+function recoveryPlanOf({ state, replica, clock, cluster }: SimNode): readonly Remedy[] {
   if (state === undefined || replica === undefined) return [];
   return remediesOf(state, { replica, nowMs: clock.localMs(cluster.nowMs) });
 }
@@ -81,10 +88,10 @@ function planText(plan: readonly Remedy[]): string {
 
 /** Takes the steps in order, as `doctor` printed them, without looking at the node in between. */
 function followPlan(node: SimNode, wait: Wait): void {
-  const plan = planOf(node);
+  const plan = recoveryPlanOf(node);
   node.cluster.say(() => `— the operator reads on ${node.name}: ${planText(plan)}`);
   for (const step of plan) {
-    if (canTake(node, step)) actions[step.action](node, step.members, wait);
+    if (canPerformStep(node, step)) actions[step.action](node, step.members, wait);
   }
 }
 
@@ -92,7 +99,7 @@ function followPlan(node: SimNode, wait: Wait): void {
  * True if the operator can take this recovery step. Steps that bring members back never apply, because every machine
  * that can be started is already running.
  */
-function canTake({ cluster }: SimNode, { action, members }: Remedy): boolean {
+function canPerformStep({ cluster }: SimNode, { action, members }: Remedy): boolean {
   if (action === 'forget') return members.some((member) => isOff(cluster, member));
   if (action === 'force-forget') return members.every((member) => isOff(cluster, member));
   return action !== 'reconnect' && action !== 'check-others';
@@ -135,7 +142,7 @@ const actions: Readonly<Record<RecoveryAction, Action>> = {
 /** Runs a command, and waits until it reports its result or times out. */
 function runCommand(node: SimNode, wait: Wait, command: () => void): void {
   const { cluster, forgotten } = node;
-  const [before, untilMs] = [forgotten.length, cluster.nowMs + commandMs];
+  const [before, untilMs] = [forgotten.length, cluster.nowMs + commandTimeoutMs];
   command();
   while (forgotten.length === before && cluster.nowMs < untilMs) if (!wait(1_000)) return;
   cluster.say(() => `— the command says: ${forgotten[before]?.message ?? 'nothing yet'}`);

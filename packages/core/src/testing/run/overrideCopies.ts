@@ -6,7 +6,7 @@ import type { Machine, World } from '../contract/index.ts';
 const peerTimeoutMs = 120_000;
 
 /** Restarts each copy that waits for a machine which will not return. Repeats while any copy is unconfirmed. */
-export function overrideCopies(cluster: World): void {
+export function startStuckCopiesAlone(cluster: World): void {
   if (!cluster.nodes.some(isUnconfirmed)) return;
   cluster.after(peerTimeoutMs, () => {
     for (const node of cluster.nodes.filter(waitsForLostPeer)) {
@@ -14,7 +14,7 @@ export function overrideCopies(cluster: World): void {
       node.crash('advice', false);
       node.start({ isAlone: true });
     }
-    overrideCopies(cluster);
+    startStuckCopiesAlone(cluster);
   });
 }
 
@@ -24,8 +24,8 @@ function isUnconfirmed({ disk, isGone }: Machine): boolean {
 
 function waitsForLostPeer({ cluster, state, replica, member, isGone }: Machine): boolean {
   if (state === undefined || replica === undefined || state.isInDoubt || isGone) return false;
-  const machinesOf = (each: string): number =>
+  const countMachines = (each: string): number =>
     cluster.nodesOf(each).filter((node) => !node.isGone).length;
   const awaited = awaitedByCopy({ state, env: { replica } });
-  return machinesOf(member) === 1 && awaited.some((each) => machinesOf(each) === 0);
+  return countMachines(member) === 1 && awaited.some((each) => countMachines(each) === 0);
 }

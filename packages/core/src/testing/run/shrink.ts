@@ -11,7 +11,12 @@
 import type { Action, NetFault, RunOptions, Script, Violation } from '../contract/index.ts';
 import { type DeedScript, faultEventsOf, withActionNames, withDeedNames } from './deprecated.ts';
 import { simulate } from './simulate.ts';
-import { type Fails, isListed, type Listed, withSmallNumbers } from './smaller.ts';
+import {
+  type ExplicitScript,
+  type FailurePredicate,
+  isExplicitScript,
+  shrinkNumbers,
+} from './smaller.ts';
 
 type Event = { readonly action: Action } | { readonly net: NetFault };
 
@@ -42,12 +47,12 @@ export interface ShrinkLimits {
   readonly shouldContinue?: (runs: number, events: number) => boolean;
 }
 
-const defaultRuns = 2_000;
-const defaultSteps = 30_000_000;
+const defaultMaxRuns = 2_000;
+const defaultMaxSteps = 30_000_000;
 /** A candidate run stops this long after the time of the previous violation. */
 const graceMs = 120_000;
 /** Invariants that are only sampled during a run and fully checked at its end, so their runs must not stop early. */
-const sampled: ReadonlySet<string> = new Set(['S6', 'S7']);
+const sampledInvariants: ReadonlySet<string> = new Set(['S6', 'S7']);
 
 /**
  * Returns the shortest script that it finds to violate the same invariant. `given` must be what `simulate` returned for the failing
@@ -57,121 +62,124 @@ export function shrink(
   given: Script | DeedScript,
   options: RunOptions = {},
   {
-    maxRuns = defaultRuns,
-    maxSteps = defaultSteps,
+    maxRuns = defaultMaxRuns,
+    maxSteps = defaultMaxSteps,
     numbers = true,
     shouldContinue,
   }: ShrinkLimits = {},
 ): Shrunk | undefined {
-  const listed = withActionNames(given);
-  if (!isListed(listed)) return undefined;
+  const explicitScript = withActionNames(given);
+  if (!isExplicitScript(explicitScript)) return undefined;
   let runs = 0;
   let steps = 0;
-  const check = (script: Listed, untilMs: number): Violation | undefined => {
+  const check = (script: ExplicitScript, untilMs: number): Violation | undefined => {
     runs += 1;
     const outcome = simulate(script, { ...options, isTraced: false, untilMs });
     steps += outcome.steps;
     return outcome.violation;
   };
-  const first = check(listed, Number.POSITIVE_INFINITY);
-  if (first === undefined) return undefined;
-  let violation = first;
-  let events = eventsOf(listed).length;
-  let isOver = false;
-  const fails: Fails = (script) => {
-    isOver ||= runs >= maxRuns || steps >= maxSteps || shouldContinue?.(runs, events) === false;
-    if (isOver) return false;
-    const isLate = violation.atMs > script.lastsMs;
-    const isCut = !isLate && !sampled.has(first.invariant);
-    const untilMs = isCut ? violation.atMs + graceMs : Number.POSITIVE_INFINITY;
+  const originalViolation = check(explicitScript, Number.POSITIVE_INFINITY);
+  if (originalViolation === undefined) return undefined;
+  let violation = originalViolation;
+  let events = eventsOf(explicitScript).length;
+  let isBudgetSpent = false;
+  const fails: FailurePredicate = (script) => {
+    isBudgetSpent ||=
+      runs >= maxRuns || steps >= maxSteps || shouldContinue?.(runs, events) === false;
+    if (isBudgetSpent) return false;
+    const isAfterFaults = violation.atMs > script.lastsMs;
+    const mayStopEarly = !isAfterFaults && !sampledInvariants.has(originalViolation.invariant);
+    const untilMs = mayStopEarly ? violation.atMs + graceMs : Number.POSITIVE_INFINITY;
     const found = check(script, untilMs);
-    if (found?.invariant !== first.invariant) return false;
+    if (found?.invariant !== originalViolation.invariant) return false;
     violation = found;
     events = eventsOf(script).length;
     return true;
   };
-  const short = shortest(listed, fails);
+  const shortScript = minimizeEvents(explicitScript, fails);
   const faultEvents = faultEventsOf(options);
-  const script = numbers ? simpler(withSmallNumbers(short, faultEvents, fails), fails) : short;
+  const script = numbers
+    ? simplify(shrinkNumbers(shortScript, faultEvents, fails), fails)
+    : shortScript;
   return { script: withDeedNames(script), violation, events: eventsOf(script).length, runs };
 }
 
-function shortest(listed: Listed, fails: Fails): Listed {
-  let script = simpler(sooner(listed, fails), fails);
+function minimizeEvents(explicitScript: ExplicitScript, fails: FailurePredicate): ExplicitScript {
+  let script = simplify(shortenDuration(explicitScript, fails), fails);
   for (;;) {
     const before = sizeOf(script);
-    for (const each of [byKind, byPlace, one]) script = without(script, each, fails);
-    script = simpler(script, fails);
+    for (const each of [byKind, byNodeOrLink, byIndex]) script = removeGroups(script, each, fails);
+    script = simplify(script, fails);
     if (sizeOf(script) >= before) return script;
   }
 }
 
-function sizeOf(script: Listed): number {
+function sizeOf(script: ExplicitScript): number {
   return eventsOf(script).length + script.nodes;
 }
 
-function eventsOf({ events }: Listed): readonly Event[] {
-  const { actions, net } = events;
-  return [...actions.map((action) => ({ action })), ...net.map((fault) => ({ net: fault }))];
+function eventsOf({ events }: ExplicitScript): readonly Event[] {
+  const { actions, net: netFaults } = events;
+  return [...actions.map((action) => ({ action })), ...netFaults.map((fault) => ({ net: fault }))];
 }
 
 const byKind = (event: Event): string => ('action' in event ? event.action.name : event.net.kind);
 
 /** Groups events by node or link. The first argument of most actions selects a node. */
-const byPlace = (event: Event, { nodes }: Listed): string =>
+const byNodeOrLink = (event: Event, { nodes }: ExplicitScript): string =>
   'action' in event
     ? `${event.action.name} ${(event.action.args[0] ?? 0) % nodes}`
     : `${event.net.from} ${event.net.to}`;
 
-const one = (_: Event, __: Listed, at: number): string => String(at);
+const byIndex = (_: Event, __: ExplicitScript, at: number): string => String(at);
 
 /**
  * Removes as many groups of events as possible while the script still fails. It first tries to remove half of the
  * groups, then ever fewer. If each event is its own group, each attempt removes a stretch of time.
  */
-function without(
-  script: Listed,
-  group: (event: Event, script: Listed, at: number) => string,
-  fails: Fails,
-): Listed {
+function removeGroups(
+  script: ExplicitScript,
+  group: (event: Event, script: ExplicitScript, at: number) => string,
+  fails: FailurePredicate,
+): ExplicitScript {
   const groups = new Map<string, Event[]>();
   for (const [at, event] of eventsOf(script).entries()) {
     const name = group(event, script, at);
     groups.set(name, [...(groups.get(name) ?? []), event]);
   }
-  let left = script;
+  let best = script;
   reduce([...groups.values()], (rest) => {
     const next = withEvents(script, new Set(rest.flat()));
     if (!fails(next)) return false;
-    left = next;
+    best = next;
     return true;
   });
-  return left;
+  return best;
 }
 
-function withEvents(script: Listed, keptEvents: ReadonlySet<Event>): Listed {
+function withEvents(script: ExplicitScript, keptEvents: ReadonlySet<Event>): ExplicitScript {
   const all = [...keptEvents];
   const actions = all.flatMap((event) => ('action' in event ? [event.action] : []));
-  const net = all.flatMap((event) => ('net' in event ? [event.net] : []));
+  const netFaults = all.flatMap((event) => ('net' in event ? [event.net] : []));
   actions.sort((a, b) => a.atMs - b.atMs);
-  return { ...script, events: { ...script.events, actions, net } };
+  return { ...script, events: { ...script.events, actions, net: netFaults } };
 }
 
 /** Shortens the duration. This comes first, because it makes all later runs cheaper. */
-function sooner(listed: Listed, fails: Fails): Listed {
-  for (const part of [16, 8, 4, 2]) {
-    const lastsMs = listed.lastsMs / part;
-    const actions = listed.events.actions.filter(({ atMs }) => atMs < lastsMs);
-    const script = { ...listed, lastsMs, events: { ...listed.events, actions } };
+function shortenDuration(explicitScript: ExplicitScript, fails: FailurePredicate): ExplicitScript {
+  for (const divisor of [16, 8, 4, 2]) {
+    const lastsMs = explicitScript.lastsMs / divisor;
+    const actions = explicitScript.events.actions.filter(({ atMs }) => atMs < lastsMs);
+    const script = { ...explicitScript, lastsMs, events: { ...explicitScript.events, actions } };
     if (fails(script)) return script;
   }
-  return listed;
+  return explicitScript;
 }
 
 /** Tries to simplify a failing script: fewer nodes, no write errors, and an end soon after its last action. */
-function simpler(script: Listed, fails: Fails): Listed {
+function simplify(script: ExplicitScript, fails: FailurePredicate): ExplicitScript {
   let best = script;
-  const attempt = (change: Partial<Listed>): boolean => {
+  const attempt = (change: Partial<ExplicitScript>): boolean => {
     const next = { ...best, ...change };
     if (!fails(next)) return false;
     best = next;
@@ -186,12 +194,12 @@ function simpler(script: Listed, fails: Fails): Listed {
 
 /** Removes ever smaller parts of a list, for as long as `fails` is true for the remainder. */
 function reduce<T>(all: readonly T[], fails: (rest: readonly T[]) => boolean): void {
-  let left = all;
-  if (left.length === 0 || fails([])) return;
-  for (let size = Math.ceil(left.length / 2); ; size = Math.ceil(size / 2)) {
-    for (let at = left.length - size; at > -size; at -= size) {
-      const rest = [...left.slice(0, Math.max(0, at)), ...left.slice(at + size)];
-      if (rest.length < left.length && rest.length > 0 && fails(rest)) left = rest;
+  let remaining = all;
+  if (remaining.length === 0 || fails([])) return;
+  for (let size = Math.ceil(remaining.length / 2); ; size = Math.ceil(size / 2)) {
+    for (let at = remaining.length - size; at > -size; at -= size) {
+      const rest = [...remaining.slice(0, Math.max(0, at)), ...remaining.slice(at + size)];
+      if (rest.length < remaining.length && rest.length > 0 && fails(rest)) remaining = rest;
     }
     if (size <= 1) return;
   }

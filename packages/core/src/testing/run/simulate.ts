@@ -15,11 +15,11 @@ import type {
   World,
 } from '../contract/index.ts';
 import { containerHoldings, waitForAddress } from '../events/index.ts';
-import { confirmMove, workloadEvents } from '../events/internal.ts';
+import { confirmDisk, workloadEvents } from '../events/internal.ts';
 import { Cluster, checkScript, codeOf } from '../world/index.ts';
 import { type DeedScript, faultEventsOf, withActionNames, withDeedNames } from './deprecated.ts';
 import { followAdvice } from './operator.ts';
-import { overrideCopies } from './overrideCopies.ts';
+import { startStuckCopiesAlone } from './overrideCopies.ts';
 
 /** The result of a run. */
 export interface Outcome {
@@ -43,12 +43,12 @@ export interface Outcome {
 const settleMs = 1_200_000;
 
 /** The number of steps that no faults can explain: a run that reaches it has an endless message loop. */
-function stormSteps({ nodes, lastsMs }: Script): number {
+function runawayStepLimit({ nodes, lastsMs }: Script): number {
   return 400_000 + nodes * (lastsMs / 1_000) * 40;
 }
 
 /** The record of the events that a run carried out. */
-interface Played {
+interface RecordedEvents {
   readonly actions: Action[];
   readonly net: NetFault[];
 }
@@ -63,7 +63,7 @@ export function simulate(given: Script | DeedScript, options: RunOptions = {}): 
     steps: cluster.steps,
     simulatedMs: cluster.nowMs,
     get listed() {
-      return withDeedNames(list(script, options));
+      return withDeedNames(toExplicitScript(script, options));
     },
     cluster,
   };
@@ -73,50 +73,52 @@ export function simulate(given: Script | DeedScript, options: RunOptions = {}): 
  * Lists all events of a script by running it again. The first run does not record them, because the list can be large
  * and is rarely needed.
  */
-function list(script: Script, options: RunOptions): Script {
+function toExplicitScript(script: Script, options: RunOptions): Script {
   if (!('faults' in script.events)) return script;
-  const played: Played = { actions: [], net: [] };
-  run(script, { ...options, isTraced: false }, played);
+  const recorded: RecordedEvents = { actions: [], net: [] };
+  run(script, { ...options, isTraced: false }, recorded);
   const writeErrors = script.events.faults.writeError ?? 0;
-  return { ...script, events: { ...played, writeErrors } };
+  return { ...script, events: { ...recorded, writeErrors } };
 }
 
-function run(script: Script, options: RunOptions, played: Played | undefined): Cluster {
+function run(script: Script, options: RunOptions, recorded: RecordedEvents | undefined): Cluster {
   const { events } = script;
   const isRandom = 'faults' in events;
   const faultEvents = [...(isRandom ? [] : workloadEvents), ...faultEventsOf(options)];
   checkScript(script, faultEvents);
-  const all = { checkers: allCheckers, ...mixTuning(script.seed), ...options };
-  const cluster = new Cluster(script.seed, script.nodes, all);
-  const fates: Fates = isRandom ? randomFates(script.seed, events.faults) : listedFates(events.net);
+  const clusterOptions = { checkers: allCheckers, ...mixTuning(script.seed), ...options };
+  const cluster = new Cluster(script.seed, script.nodes, clusterOptions);
+  const messageFaults: Fates = isRandom
+    ? randomFates(script.seed, events.faults)
+    : listedFates(events.net);
   const source = isRandom ? randomActions(faultEvents, events, script) : events.actions;
-  cluster.links.fates = fates;
+  cluster.links.fates = messageFaults;
   const writeErrors = isRandom ? (events.faults.writeError ?? 0) : events.writeErrors;
   for (const node of cluster.nodes) node.writeErrors = writeErrors;
-  cluster.links.struck = played?.net;
-  const maxSteps = Math.min(options.maxSteps ?? Number.POSITIVE_INFINITY, stormSteps(script));
+  cluster.links.struck = recorded?.net;
+  const maxSteps = Math.min(options.maxSteps ?? Number.POSITIVE_INFINITY, runawayStepLimit(script));
   const { untilMs = Number.POSITIVE_INFINITY } = options;
   const lastsMs = Math.min(script.lastsMs, untilMs);
-  const play = { faultEvents, source, lastsMs, maxSteps, played: played?.actions };
-  if (playAll(cluster, play) && untilMs >= script.lastsMs)
-    finish(cluster, stormSteps(script), options);
-  if (cluster.steps >= stormSteps(script)) {
+  const playOptions = { faultEvents, source, lastsMs, maxSteps, recorded: recorded?.actions };
+  if (playAll(cluster, playOptions) && untilMs >= script.lastsMs)
+    finish(cluster, runawayStepLimit(script), options);
+  if (cluster.steps >= runawayStepLimit(script)) {
     cluster.violated('L4', `${cluster.steps} steps in ${cluster.nowMs / 1000} seconds: a storm`);
   }
   return cluster;
 }
 
-interface Play {
+interface PlaybackOptions {
   readonly faultEvents: readonly FaultEvent[];
   readonly source: Iterable<Action>;
   readonly lastsMs: number;
   readonly maxSteps: number;
-  readonly played: Action[] | undefined;
+  readonly recorded: Action[] | undefined;
 }
 
 function playAll(
   cluster: Cluster,
-  { faultEvents, source, lastsMs, maxSteps, played }: Play,
+  { faultEvents, source, lastsMs, maxSteps, recorded }: PlaybackOptions,
 ): boolean {
   const byName = new Map(faultEvents.map((event) => [event.name, event]));
   for (const action of source) {
@@ -125,7 +127,7 @@ function playAll(
     cluster.tried.add(action.name);
     const description = byName.get(action.name)?.play(cluster, action.args);
     if (description === undefined) continue;
-    played?.push(action);
+    recorded?.push(action);
     cluster.injected(action.name);
     cluster.history.add(cluster.nowMs, codeOf(action.name), 0);
     cluster.say(() => `— ${description}`);
@@ -150,8 +152,8 @@ function withdrawalMs({ nodes }: Cluster): number {
  */
 function finish(cluster: Cluster, maxSteps: number, { operator, fillsPools }: RunOptions): void {
   cluster.heal();
-  for (const node of cluster.nodes) confirmMove(node);
-  overrideCopies(cluster);
+  for (const node of cluster.nodes) confirmDisk(node);
+  startStuckCopiesAlone(cluster);
   if (operator === 'early') followAdvice(cluster, maxSteps);
   if (!cluster.runUntil(cluster.nowMs + reclaimDueMs(cluster) + settleMs, maxSteps)) return;
   for (const node of cluster.nodes) {
@@ -170,18 +172,18 @@ function finish(cluster: Cluster, maxSteps: number, { operator, fillsPools }: Ru
 }
 
 /** The events of a random script: fault rates, and any additional scripted actions. */
-export type ByChance = Extract<Script['events'], { readonly faults: object }>;
+export type RandomEvents = Extract<Script['events'], { readonly faults: object }>;
 
 /**
  * Yields the scripted actions, merged with random ones. Each kind of event follows a Poisson process over all nodes.
  */
 function* randomActions(
   faultEvents: readonly FaultEvent[],
-  events: ByChance,
+  events: RandomEvents,
   script: Script,
 ): Generator<Action, void> {
   const random = new Random(script.seed, 2);
-  const rates = faultEvents.map((event) => hourlyOf(event, events, random) * script.nodes);
+  const rates = faultEvents.map((event) => hourlyRate(event, events, random) * script.nodes);
   const total = rates.reduce((sum, rate) => sum + rate, 0);
   const scripted = (events.actions ?? []).toSorted((a, b) => a.atMs - b.atMs);
   const gapMs = (): number =>
@@ -201,13 +203,13 @@ function* randomActions(
 }
 
 /** An event's rate per node and hour. A given `workload` sets the rates of all events that are not faults. */
-function hourlyOf(event: FaultEvent, { faults, workload }: ByChance, random: Random): number {
-  const own = event.hourly(faults, random);
-  return workload === undefined || isFault(event.name) ? own : (workload[event.name] ?? 0);
+function hourlyRate(event: FaultEvent, { faults, workload }: RandomEvents, random: Random): number {
+  const defaultRate = event.hourly(faults, random);
+  return workload === undefined || isFault(event.name) ? defaultRate : (workload[event.name] ?? 0);
 }
 
 /** A pause, in milliseconds, that outlasts a container's wait for an address. The next constant outlasts a cooldown. */
-const waitMs = 5_500;
+const addWaitMs = 5_500;
 const cooldownMs = 31_000;
 /** The most rounds of container starts, which is enough to fill pools of a few hundred addresses. */
 const maxWaves = 60;
@@ -218,7 +220,7 @@ const maxWaves = 60;
  */
 function fillPools(cluster: World, maxSteps: number): void {
   const random = new Random(cluster.seed, 21);
-  const pass = (ms: number): boolean => cluster.runUntil(cluster.nowMs + ms, maxSteps);
+  const advance = (ms: number): boolean => cluster.runUntil(cluster.nowMs + ms, maxSteps);
   const nodes = cluster.nodes.filter(({ isUp }) => isUp);
   const running = (): number =>
     nodes.reduce((sum, { containers }) => sum + containers.running.length, 0);
@@ -227,22 +229,22 @@ function fillPools(cluster: World, maxSteps: number): void {
       before = running();
       for (let count = 1 + random.below(12); count > 0; count -= 1)
         nodes[random.below(nodes.length)]?.containers.add();
-      if (!pass(waitMs)) return;
+      if (!advance(addWaitMs)) return;
     }
   };
   fill();
   for (let count = running() / 2; count > 0; count -= 1)
     nodes[random.below(nodes.length)]?.containers.del(random.below(1024));
-  if (!pass(cooldownMs)) return;
+  if (!advance(cooldownMs)) return;
   fill();
   for (const { containers } of nodes) while (containers.del(0) !== undefined);
-  for (let count = 0; count < 8 && pass(count === 0 ? cooldownMs : waitMs); count += 1)
-    request(nodes, random);
-  pass(waitMs);
+  for (let count = 0; count < 8 && advance(count === 0 ? cooldownMs : addWaitMs); count += 1)
+    requestRandomAddress(nodes, random);
+  advance(addWaitMs);
 }
 
 /** One node requests the first address of a holding of another. */
-function request(nodes: readonly Machine[], random: Random): void {
+function requestRandomAddress(nodes: readonly Machine[], random: Random): void {
   const [node, owner] = [nodes[random.below(nodes.length)], nodes[random.below(nodes.length)]];
   const holdings = owner ? containerHoldings(owner) : [];
   const holding = holdings[random.below(Math.max(1, holdings.length))];

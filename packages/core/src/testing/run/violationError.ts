@@ -5,7 +5,7 @@ import { actionText } from '../events/index.ts';
 import { faultEventsOf } from './deprecated.ts';
 import { type ShrinkLimits, type Shrunk, shrink } from './shrink.ts';
 import { type Outcome, simulate } from './simulate.ts';
-import { isListed } from './smaller.ts';
+import { isExplicitScript } from './smaller.ts';
 
 /** How many events and history lines the report prints. `script` has all events. */
 const maxShownLines = 20;
@@ -29,20 +29,20 @@ export class ViolationError extends Error {
 
 /** Shrinks a failing script and builds its report. `runs`: how many runs `check` had made, including this one. */
 export function violationError(
-  found: Script,
+  failingScript: Script,
   { outcome, runs }: { readonly outcome: Outcome; readonly runs: number },
   options: RunOptions,
   limits: ShrinkLimits | false,
 ): ViolationError {
-  const short = limits === false ? undefined : shrink(outcome.listed, options, limits);
-  const script = short?.script ?? found;
-  const { cluster, violation = unseen } = simulate(script, { ...options, isTraced: true });
+  const shrunk = limits === false ? undefined : shrink(outcome.listed, options, limits);
+  const script = shrunk?.script ?? failingScript;
+  const { cluster, violation = notReproduced } = simulate(script, { ...options, isTraced: true });
   const { invariant, message, atMs } = violation;
   const checker = (options.checkers ?? allCheckers)().find((each) => each.invariant === invariant);
   const parts = [
     `${invariant} is broken${checker === undefined ? '' : `: ${checker.says}`}`,
-    `${message}\n(after ${(atMs / 1_000).toFixed(1)} s of virtual time; seed ${found.seed}, run ${runs})`,
-    ...eventsText(script, short, options),
+    `${message}\n(after ${(atMs / 1_000).toFixed(1)} s of virtual time; seed ${failingScript.seed}, run ${runs})`,
+    ...eventsText(script, shrunk, options),
     `The end of the history:\n${cluster.history.lines.slice(-maxShownLines).join('\n')}`,
     `To reproduce, with the same other options: check({ script: ${JSON.stringify(script)} })`,
   ];
@@ -50,7 +50,7 @@ export function violationError(
 }
 
 /** Reported when a failing run passes on replay, which means that it is not deterministic. */
-const unseen: Violation = {
+const notReproduced: Violation = {
   invariant: 'replay',
   message:
     'the run violated an invariant once, but not when it was repeated: it depends on something other than its script',
@@ -59,10 +59,10 @@ const unseen: Violation = {
 
 function eventsText(
   script: Script,
-  short: Shrunk | undefined,
+  shrunk: Shrunk | undefined,
   options: RunOptions,
 ): readonly string[] {
-  if (!isListed(script)) return [];
+  if (!isExplicitScript(script)) return [];
   const { actions, net, writeErrors } = script.events;
   const lines = [
     ...actions.map((each) => actionText(each, faultEventsOf(options))),
@@ -71,9 +71,10 @@ function eventsText(
     ),
     ...(writeErrors === 0 ? [] : [`${writeErrors} of all writes fail`]),
   ];
-  const more = lines.length > maxShownLines ? [`and ${lines.length - maxShownLines} more`] : [];
-  const head = short === undefined ? 'What happens' : `Shortened in ${short.runs} runs to`;
-  const shown = [...lines.slice(0, maxShownLines), ...more].map((line) => `  ${line}`);
-  const what = lines.length === 0 ? ' no events after the nodes start' : `\n${shown.join('\n')}`;
-  return [`${head}, on ${script.nodes} nodes:${what}`];
+  const omittedLine =
+    lines.length > maxShownLines ? [`and ${lines.length - maxShownLines} more`] : [];
+  const head = shrunk === undefined ? 'What happens' : `Shortened in ${shrunk.runs} runs to`;
+  const shown = [...lines.slice(0, maxShownLines), ...omittedLine].map((line) => `  ${line}`);
+  const body = lines.length === 0 ? ' no events after the nodes start' : `\n${shown.join('\n')}`;
+  return [`${head}, on ${script.nodes} nodes:${body}`];
 }

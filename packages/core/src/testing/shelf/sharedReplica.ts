@@ -11,7 +11,7 @@ import type { Place } from '../../replica/types.ts';
 import type { Copy, Shelf } from './shelf.ts';
 
 /** An empty change of the view. Shared replicas do not compute the real one, because no simulated node uses it. */
-const unknown: Taken['change'] = { changed: [], disputes: [] };
+const emptyChange: Taken['change'] = { changed: [], disputes: [] };
 
 /** One node's entries, as a reference to a copy that other nodes may share. */
 class SharedContent implements Content {
@@ -36,34 +36,34 @@ class SharedContent implements Content {
     this.cache.leave(this.copy);
   }
 
-  take(...[places, keep, offered]: Parameters<Content['take']>): Taken {
+  take(...[places, keep, onOffered]: Parameters<Content['take']>): Taken {
     const { set, log } = this;
-    const left = { gap: 0, taken: 0, stranger: 0 };
-    const fresh: Place[] = [];
+    const skipped = { gap: 0, taken: 0, stranger: 0 };
+    const newPositions: Place[] = [];
     const added = new Map<string, SignedEntry>();
-    const ends = new Map<number, number>();
-    const unproven = findNonMemberLogs(places, log, set.ledger.admissions.roots);
+    const logEnds = new Map<number, number>();
+    const unadmittedLogs = findNonMemberLogs(places, log, set.ledger.admissions.roots);
     for (const place of places) {
       const { client, clock, id, entry } = place;
-      if (unproven.has(client)) {
-        left.stranger += 1;
+      if (unadmittedLogs.has(client)) {
+        skipped.stranger += 1;
         continue;
       }
-      const end = ends.get(client) ?? log.next(client);
-      const offer = offerOf(log, place, end);
-      if (offer === 'gap' || offer === 'taken') left[offer] += 1;
-      offered(place, offer);
+      const end = logEnds.get(client) ?? log.next(client);
+      const offer = classifyPosition(log, place, end);
+      if (offer === 'gap' || offer === 'taken') skipped[offer] += 1;
+      onOffered(place, offer);
       if (offer !== 'new') continue;
-      ends.set(client, clock + 1);
-      fresh.push(keep(place, log.at(client, 0)));
+      logEnds.set(client, clock + 1);
+      newPositions.push(keep(place, log.at(client, 0)));
       if (!set.has(id)) added.set(id, entry);
     }
-    if (fresh.length > 0) this.copy = this.cache.goOn(this.copy, fresh);
-    return { places: fresh, added: [...added.values()], change: unknown, left };
+    if (newPositions.length > 0) this.copy = this.cache.goOn(this.copy, newPositions);
+    return { places: newPositions, added: [...added.values()], change: emptyChange, left: skipped };
   }
 }
 
-function offerOf(log: Log, { client, clock, id }: Place, end: number): Offer {
+function classifyPosition(log: Log, { client, clock, id }: Place, end: number): Offer {
   if (clock > end) return 'gap';
   if (clock === end) return 'new';
   return (log.at(client, clock)?.id ?? id) === id ? 'known' : 'taken';

@@ -22,32 +22,32 @@ export interface Copy {
 type Sums = readonly [number, number];
 
 /** Up to this many new entries are added in place to a copy of the replicated set, if no other node shares it. */
-const few = 64;
+const maxInPlaceEntries = 64;
 /** The most log entries kept in unused copies: about 100 copies for 1,000 nodes, or 20 for 5,000. */
 const maxUnusedEntries = 500_000;
 
-const keep = (place: Place): Place => place;
+const identity = (place: Place): Place => place;
 const ignore = (): void => {};
 
 /** The cache of all copies of the replicated set that the nodes of one cluster share. */
 export class Shelf {
   /** The peak number of copies in use. */
   most = 0;
-  private readonly make: () => OwnContent;
+  private readonly createContent: () => OwnContent;
   private readonly copies = new Map<string, Copy>();
-  private readonly free = new Set<Copy>();
+  private readonly unusedCopies = new Set<Copy>();
   /** The number of log entries in the unused copies. */
-  private freePlaces = 0;
+  private unusedEntryCount = 0;
 
   /** `make` creates an empty replica content for each new copy. */
   constructor(make: () => OwnContent) {
-    this.make = make;
+    this.createContent = make;
   }
 
   /** Returns the empty copy of the replicated set, and counts one more node as its reader. */
   first(): Copy {
     const empty: Sums = [0, 0];
-    return this.read(this.copies.get(keyOf(empty)) ?? this.put(this.blank()));
+    return this.addReader(this.copies.get(keyOf(empty)) ?? this.put(this.createEmpty()));
   }
 
   /**
@@ -55,92 +55,95 @@ export class Shelf {
    * must be new and leave no gap.
    */
   goOn(from: Copy, places: readonly Place[]): Copy {
-    const sums = withPlaces(from.sums, places);
+    const sums = addToChecksums(from.sums, places);
     this.leave(from);
-    const known = this.copies.get(keyOf(sums));
-    if (known !== undefined) return this.read(known);
-    const next = this.nearest(from, places);
-    this.take(next);
-    const missing = next === from ? places : lacking(next, from, places);
-    const taken = next.content.take(missing, keep, ignore);
-    if (taken.places.length < missing.length) throw new Error('a shared log has two ends');
+    const cached = this.copies.get(keyOf(sums));
+    if (cached !== undefined) return this.addReader(cached);
+    const next = this.closestUnusedCopy(from, places);
+    this.evict(next);
+    const missing = next === from ? places : missingEntries(next, from, places);
+    const result = next.content.take(missing, identity, ignore);
+    if (result.places.length < missing.length) throw new Error('a shared log has two ends');
     next.sums = sums;
     next.size = from.size + places.length;
-    return this.read(this.put(next));
+    return this.addReader(this.put(next));
   }
 
   /** Removes a reader from a copy, and evicts the smallest unused copies beyond the limit. */
   leave(copy: Copy): void {
     copy.readers -= 1;
     if (copy.readers > 0) return;
-    this.free.add(copy);
-    this.freePlaces += copy.size;
-    while (this.freePlaces > maxUnusedEntries && this.free.size > 1) {
-      this.take([...this.free].reduce((one, other) => (one.size <= other.size ? one : other)));
+    this.unusedCopies.add(copy);
+    this.unusedEntryCount += copy.size;
+    while (this.unusedEntryCount > maxUnusedEntries && this.unusedCopies.size > 1) {
+      this.evict(
+        [...this.unusedCopies].reduce((one, other) => (one.size <= other.size ? one : other)),
+      );
     }
   }
 
   /** The unused copy that is cheapest to extend to the entries of `from` plus `places`. */
-  private nearest(from: Copy, places: readonly Place[]): Copy {
-    if (from.readers === 0 && places.length <= few) return from;
+  private closestUnusedCopy(from: Copy, places: readonly Place[]): Copy {
+    if (from.readers === 0 && places.length <= maxInPlaceEntries) return from;
     const size = from.size + places.length;
-    const ends = new Map(places.map(({ client, clock }) => [client, clock + 1]));
-    const behind = [...this.free]
+    const logEnds = new Map(places.map(({ client, clock }) => [client, clock + 1]));
+    const smallerCopies = [...this.unusedCopies]
       .filter((each) => each.size < size)
       .sort((one, other) => other.size - one.size);
-    const next = behind.find((each) => each === from || isWithin(each, from, ends));
-    return next ?? this.blank();
+    const next = smallerCopies.find((each) => each === from || isSubset(each, from, logEnds));
+    return next ?? this.createEmpty();
   }
 
-  private blank(): Copy {
-    return { content: this.make(), sums: [0, 0], readers: 0, size: 0 };
+  private createEmpty(): Copy {
+    return { content: this.createContent(), sums: [0, 0], readers: 0, size: 0 };
   }
 
-  private read(copy: Copy): Copy {
+  private addReader(copy: Copy): Copy {
     copy.readers += 1;
-    this.claim(copy);
+    this.markUsed(copy);
     return copy;
   }
 
   private put(copy: Copy): Copy {
     this.copies.set(keyOf(copy.sums), copy);
-    this.most = Math.max(this.most, this.copies.size - this.free.size);
+    this.most = Math.max(this.most, this.copies.size - this.unusedCopies.size);
     return copy;
   }
 
-  private claim(copy: Copy): void {
-    if (this.free.delete(copy)) this.freePlaces -= copy.size;
+  private markUsed(copy: Copy): void {
+    if (this.unusedCopies.delete(copy)) this.unusedEntryCount -= copy.size;
   }
 
   /** Removes a copy from the cache. */
-  private take(copy: Copy): void {
-    this.claim(copy);
+  private evict(copy: Copy): void {
+    this.markUsed(copy);
     const key = keyOf(copy.sums);
     if (this.copies.get(key) === copy) this.copies.delete(key);
   }
 }
 
-/** True if `copy` is a subset of `other` after the logs of `other` are extended to the positions in `ends`. */
-function isWithin(copy: Copy, other: Copy, ends: ReadonlyMap<number, number>): boolean {
+/** True if `copy` is a subset of `other` after the logs of `other` are extended to the positions in `logEnds`. */
+function isSubset(copy: Copy, other: Copy, logEnds: ReadonlyMap<number, number>): boolean {
   const { log } = other.content;
   for (const [client, next] of copy.content.log.vector())
-    if (next > log.next(client) && next > (ends.get(client) ?? 0)) return false;
+    if (next > log.next(client) && next > (logEnds.get(client) ?? 0)) return false;
   return true;
 }
 
 /** The entries of `other` and of `places` that `copy` lacks. */
-function lacking(copy: Copy, other: Copy, places: readonly Place[]): readonly Place[] {
+function missingEntries(copy: Copy, other: Copy, places: readonly Place[]): readonly Place[] {
   const { log } = copy.content;
-  const more = places.filter(({ client, clock }) => clock >= log.next(client));
-  return [...other.content.log.missing(log.vector()), ...more];
+  const newPositions = places.filter(({ client, clock }) => clock >= log.next(client));
+  return [...other.content.log.missing(log.vector()), ...newPositions];
 }
 
-function withPlaces(sums: Sums, places: readonly Place[]): Sums {
+function addToChecksums(sums: Sums, places: readonly Place[]): Sums {
   let [one, other] = sums;
   for (const { id, client, clock } of places) {
-    const where = Math.imul(client ^ (client / 2 ** 32), 0x9e3779b1) ^ clock;
-    one = (one + Math.imul(Number.parseInt(id.slice(0, 8), 16) ^ where, 0x2c1b3c6d)) >>> 0;
-    other = (other + Math.imul(Number.parseInt(id.slice(8, 16), 16) + where, 0x297a2d39)) >>> 0;
+    const positionHash = Math.imul(client ^ (client / 2 ** 32), 0x9e3779b1) ^ clock;
+    one = (one + Math.imul(Number.parseInt(id.slice(0, 8), 16) ^ positionHash, 0x2c1b3c6d)) >>> 0;
+    other =
+      (other + Math.imul(Number.parseInt(id.slice(8, 16), 16) + positionHash, 0x297a2d39)) >>> 0;
   }
   return [one, other];
 }

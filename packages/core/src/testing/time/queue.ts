@@ -26,9 +26,9 @@ export class EventQueue<T> {
     let at = heap.length;
     while (at > 0) {
       const parent = (at - 1) >> 1;
-      const above = heap[parent] as Slot<T>;
-      if (!isBefore(slot, above)) break;
-      heap[at] = above;
+      const parentSlot = heap[parent] as Slot<T>;
+      if (!isBefore(slot, parentSlot)) break;
+      heap[at] = parentSlot;
       at = parent;
     }
     heap[at] = slot;
@@ -39,11 +39,11 @@ export class EventQueue<T> {
     const first = heap[0];
     const last = heap.pop();
     if (first === undefined || last === undefined) return undefined;
-    if (heap.length > 0) this.sink(last);
+    if (heap.length > 0) this.siftDown(last);
     return first.item;
   }
 
-  private sink(slot: Slot<T>): void {
+  private siftDown(slot: Slot<T>): void {
     const { heap } = this;
     let at = 0;
     for (;;) {
@@ -51,9 +51,9 @@ export class EventQueue<T> {
       if (child >= heap.length) break;
       const other = heap[child + 1];
       if (other !== undefined && isBefore(other, heap[child] as Slot<T>)) child += 1;
-      const below = heap[child] as Slot<T>;
-      if (isBefore(slot, below)) break;
-      heap[at] = below;
+      const childSlot = heap[child] as Slot<T>;
+      if (isBefore(slot, childSlot)) break;
+      heap[at] = childSlot;
       at = child;
     }
     heap[at] = slot;

@@ -12,16 +12,17 @@ export function changedHoldings(
   if (before === undefined) return { gone: [], come: after.holdings };
   if (before.holdings === after.holdings) return { gone: [], come: [] };
   const old = before.holdings;
-  const young = after.holdings;
+  const current = after.holdings;
   let start = 0;
-  while (start < old.length && start < young.length && isSame(old[start], young[start])) start += 1;
+  while (start < old.length && start < current.length && isSame(old[start], current[start]))
+    start += 1;
   let oldEnd = old.length;
-  let youngEnd = young.length;
-  while (oldEnd > start && youngEnd > start && isSame(old[oldEnd - 1], young[youngEnd - 1])) {
+  let currentEnd = current.length;
+  while (oldEnd > start && currentEnd > start && isSame(old[oldEnd - 1], current[currentEnd - 1])) {
     oldEnd -= 1;
-    youngEnd -= 1;
+    currentEnd -= 1;
   }
-  return { gone: old.slice(start, oldEnd), come: young.slice(start, youngEnd) };
+  return { gone: old.slice(start, oldEnd), come: current.slice(start, currentEnd) };
 }
 
 function isSame(one: Holding | undefined, other: Holding | undefined): boolean {

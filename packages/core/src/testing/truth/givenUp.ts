@@ -17,14 +17,14 @@ import { isRetiredIn } from './standing.ts';
 export class SimGivenUp implements GivenUp {
   readonly members: Set<string> = new Set();
   private readonly cluster: World;
-  private readonly taken = new Map<string, Set<number>>();
+  private readonly reclaimedBlocks = new Map<string, Set<number>>();
 
   constructor(cluster: World) {
     this.cluster = cluster;
   }
 
   has(member: string, block: number): boolean {
-    return this.taken.get(member)?.has(block) === true;
+    return this.reclaimedBlocks.get(member)?.has(block) === true;
   }
 
   hasAll(member: string, piece: Piece): boolean {
@@ -32,8 +32,8 @@ export class SimGivenUp implements GivenUp {
   }
 
   take(member: string, block: number): void {
-    const blocks = this.taken.get(member) ?? new Set();
-    this.taken.set(member, blocks.add(block));
+    const blocks = this.reclaimedBlocks.get(member) ?? new Set();
+    this.reclaimedBlocks.set(member, blocks.add(block));
   }
 
   isCensus(before: Estate | undefined, after: Estate): boolean {
@@ -50,7 +50,7 @@ export class SimGivenUp implements GivenUp {
     if (before === undefined || this.members.size === 0) return [];
     return newEntries(after, before).filter((entry) => {
       if (isShut(after, entry.to) && !isShut(before, entry.to)) return true;
-      return this.isOverridden(entry.to) && !isBack(after, entry);
+      return this.isOverridden(entry.to) && !isTakenBack(after, entry);
     });
   }
 
@@ -58,7 +58,7 @@ export class SimGivenUp implements GivenUp {
   private isOverridden(member: string): boolean {
     const { nodes } = this.cluster;
     if (nodes.some(({ replica }) => replica?.registers.isOverridden(member))) return true;
-    return this.taken.has(member) && isRetiredIn(this.cluster, member);
+    return this.reclaimedBlocks.has(member) && isRetiredIn(this.cluster, member);
   }
 
   blocksOf(pieces: readonly Piece[]): readonly number[] {
@@ -70,7 +70,7 @@ export class SimGivenUp implements GivenUp {
 }
 
 /** True if the granted space is back with the donor, or is being granted to another member. */
-function isBack({ holdings, outbox }: Estate, { record: { body } }: OutboxEntry): boolean {
+function isTakenBack({ holdings, outbox }: Estate, { record: { body } }: OutboxEntry): boolean {
   const granted = prefixOf(body.prefix);
   const pieces = [...holdings, ...outbox.map(({ record }) => record.body)];
   return pieces.some(

@@ -17,7 +17,7 @@ import { isFenced } from './standing.ts';
  * lost their copy of the register in a rollback and cannot get it again. Recovery needs `forget --unsafe`.
  */
 export function hasNoQuorum(cluster: World, member: string): boolean {
-  const struck = new Set([...cluster.wentBack.values()].map(({ store }) => store));
+  const rolledBackStores = new Set([...cluster.wentBack.values()].map(({ store }) => store));
   const byStore = machinesByStore(cluster);
   const isStuck = cluster.registers.setsOf(member).some((set) => {
     const answering = set.members.filter((guardian) => {
@@ -25,18 +25,18 @@ export function hasNoQuorum(cluster: World, member: string): boolean {
       const node = byStore.get(key);
       if (node === undefined || node.isGone) return false;
       const acceptor = node.disk.acceptors.get(`${member} ${set.epoch}`);
-      if (acceptor === undefined) return !struck.has(key);
+      if (acceptor === undefined) return !rolledBackStores.has(key);
       const isOrphaned = acceptor.previous?.members.every(
         (each) => byStore.get(guardianKey(each))?.isGone,
       );
       const missedSeed =
-        acceptor.accepted === undefined && (struck.has(key) || isOrphaned === true);
+        acceptor.accepted === undefined && (rolledBackStores.has(key) || isOrphaned === true);
       if (missedSeed && !isReconfigurationStored(cluster, member, set.epoch)) return false;
       return acceptor.abstains === undefined;
     });
     return answering.length < quorumOf(set);
   });
-  return isStuck && counted(cluster, 'a register without a quorum of voting guardians');
+  return isStuck && recordExcuse(cluster, 'a register without a quorum of voting guardians');
 }
 
 /**
@@ -46,7 +46,7 @@ export function hasNoQuorum(cluster: World, member: string): boolean {
 function machinesByStore({ nodes }: World): ReadonlyMap<string, Machine> {
   const byStore = new Map<string, Machine>();
   for (const node of nodes) {
-    const store = storeOf(node);
+    const store = storeKeyOf(node);
     if (!node.isGone || !byStore.has(store)) byStore.set(store, node);
   }
   return byStore;
@@ -65,11 +65,12 @@ function isReconfigurationStored({ nodes }: World, member: string, epoch: number
  * may be the one that is cut off. That needs `forget`.
  */
 export function hearsTooFew(cluster: World): boolean {
-  const { unforgotten, living } = known(cluster);
+  const { unforgotten, living } = countMembers(cluster);
   // Count neither the reclaiming node nor the dead owner.
   const [reachable, others] = [living - 1, unforgotten - 2];
   return (
-    reachable * 2 < others && counted(cluster, 'more dead, unforgotten members than running ones')
+    reachable * 2 < others &&
+    recordExcuse(cluster, 'more dead, unforgotten members than running ones')
   );
 }
 
@@ -78,20 +79,22 @@ export function hearsTooFew(cluster: World): boolean {
  * a census that failed. The member accepts no space until an operator runs `forget --unsafe`.
  */
 export function hasNoGuardians(cluster: World, member: string): boolean {
-  const { unforgotten } = known(cluster);
+  const { unforgotten } = countMembers(cluster);
   const isAlone = cluster.registers.setsOf(member).every(({ members }) => members.length === 1);
   if (!isAlone || unforgotten < minGuardedMembers) return false;
-  return isFenced(cluster, member) && counted(cluster, barredMemberLimit);
+  return isFenced(cluster, member) && recordExcuse(cluster, barredMemberLimit);
 }
 
 /** The number of members that are not forgotten, and how many of them are up. */
-function known(cluster: World): { readonly unforgotten: number; readonly living: number } {
-  const up = cluster.nodes.filter(({ isUp }) => isUp);
-  const isEnded = (member: string): boolean =>
-    up.some(({ replica }) => replica?.registers.isGone(member) === true);
+function countMembers(cluster: World): { readonly unforgotten: number; readonly living: number } {
+  const runningNodes = cluster.nodes.filter(({ isUp }) => isUp);
+  const isDeparted = (member: string): boolean =>
+    runningNodes.some(({ replica }) => replica?.registers.isGone(member) === true);
   const members = new Set(cluster.nodes.map(({ member }) => member));
-  const unforgotten = [...members].filter((member) => !isEnded(member));
-  const living = unforgotten.filter((member) => up.some((node) => node.member === member));
+  const unforgotten = [...members].filter((member) => !isDeparted(member));
+  const living = unforgotten.filter((member) =>
+    runningNodes.some((node) => node.member === member),
+  );
   return { unforgotten: unforgotten.length, living: living.length };
 }
 
@@ -101,7 +104,7 @@ function known(cluster: World): { readonly unforgotten: number; readonly living:
  * does not accept it. That needs a reboot of n1, or `forget --unsafe`.
  */
 export function followsUntold(cluster: World, { pool, prefix, version }: RecordBody): boolean {
-  const isUntold = cluster.nodes.some(
+  const isUnpublished = cluster.nodes.some(
     ({ member, state }) =>
       (state?.quarantined === true || hasNoQuorum(cluster, member)) &&
       cluster.registers
@@ -116,8 +119,8 @@ export function followsUntold(cluster: World, { pool, prefix, version }: RecordB
         ),
   );
   return (
-    isUntold &&
-    counted(cluster, 'a grant left unpublished by a member in quarantine or without a quorum')
+    isUnpublished &&
+    recordExcuse(cluster, 'a grant left unpublished by a member in quarantine or without a quorum')
   );
 }
 
@@ -127,20 +130,20 @@ export function followsUntold(cluster: World, { pool, prefix, version }: RecordB
  * register cannot accept it twice. Grants are accepted in order, so n2 gets nothing more from n1.
  */
 export function givesWhatIsThere(cluster: World, giver: string, taker: string): boolean {
-  const held = cluster.registers.of(taker).flatMap(({ holdings }) => holdings);
-  const isSo = cluster.registers
+  const recipientHoldings = cluster.registers.of(taker).flatMap(({ holdings }) => holdings);
+  const limitApplies = cluster.registers
     .of(giver)
     .some(({ outbox }) =>
       outbox.some(
         ({ to, record: { body } }) =>
           to === taker &&
           cluster.isTainted(body.pool, body.prefix) &&
-          overlapping(held, body.pool, prefixOf(body.prefix)).length > 0,
+          overlapping(recipientHoldings, body.pool, prefixOf(body.prefix)).length > 0,
       ),
     );
   return (
-    isSo &&
-    counted(cluster, 'a grant of space that its recipient already has from a Byzantine member')
+    limitApplies &&
+    recordExcuse(cluster, 'a grant of space that its recipient already has from a Byzantine member')
   );
 }
 
@@ -150,13 +153,15 @@ export function givesWhatIsThere(cluster: World, giver: string, taker: string): 
  * `forget --unsafe`.
  */
 export function isKeptByLeavers(cluster: World, member: string): boolean {
-  const keepers = cluster.registers.setsOf(member).flatMap(({ members }) => members);
-  const up = cluster.nodes.filter(({ state }) => state !== undefined && !state.quarantined);
-  const staying = up.filter(({ disk }) => disk.register.estate.sealed !== true);
-  const isSo =
+  const guardians = cluster.registers.setsOf(member).flatMap(({ members }) => members);
+  const runningNodes = cluster.nodes.filter(
+    ({ state }) => state !== undefined && !state.quarantined,
+  );
+  const staying = runningNodes.filter(({ disk }) => disk.register.estate.sealed !== true);
+  const limitApplies =
     staying.length < minGuardedMembers &&
-    !staying.some((node) => keepers.some((keeper) => keeper.member === node.member));
-  return isSo && counted(cluster, 'a register that only leaving members keep');
+    !staying.some((node) => guardians.some((guardian) => guardian.member === node.member));
+  return limitApplies && recordExcuse(cluster, 'a register that only leaving members keep');
 }
 
 /** True if this grant, or an earlier one to the same recipient, has space that a Byzantine member granted twice. Grants are accepted in order. */
@@ -175,30 +180,33 @@ const barredMemberLimit = 'a member that returned after others had fenced it for
 
 /** True if `member` has barred grants with `other` for a census. That is permanent, even if the census fails. */
 export function hasShutOut(cluster: World, member: string, other: string): boolean {
-  const isSo = cluster.registers.of(member).some((estate) => isShut(estate, other));
-  return isSo && counted(cluster, barredMemberLimit);
+  const limitApplies = cluster.registers.of(member).some((estate) => isShut(estate, other));
+  return limitApplies && recordExcuse(cluster, barredMemberLimit);
 }
 
-function counted({ excused }: World, limit: string): true {
+function recordExcuse({ excused }: World, limit: string): true {
   excused.set(limit, (excused.get(limit) ?? 0) + 1);
   return true;
 }
 
 /** The key of a machine's store as a guardian. */
-export function storeOf({ member, disk }: Machine): string {
+export function storeKeyOf({ member, disk }: Machine): string {
   return guardianKey({ member, store: disk.storeId });
 }
 
 /** True if the node's sponsor is retired, and no member that knows this has accepted the node. It must join again. */
 export function hasVoidAdmission({ cluster, member }: Machine, sponsor: string): boolean {
-  const knowing = cluster.nodes.flatMap(({ replica, member: other }) =>
+  const informedReplicas = cluster.nodes.flatMap(({ replica, member: other }) =>
     replica && other !== member && other !== sponsor && isRetired(replica, sponsor)
       ? [replica]
       : [],
   );
-  if (knowing.length === 0 || knowing.some(({ admissions }) => admissions.wasAdmitted(member)))
+  if (
+    informedReplicas.length === 0 ||
+    informedReplicas.some(({ admissions }) => admissions.wasAdmitted(member))
+  )
     return false;
-  return counted(cluster, 'a node admitted by a retired sponsor');
+  return recordExcuse(cluster, 'a node admitted by a retired sponsor');
 }
 
 /**
@@ -213,5 +221,5 @@ export function isMisledByFastClock(
   const { earliestStartMs, stored } = state?.offline ?? {};
   if (earliestStartMs === undefined || stored?.pinned !== undefined) return false;
   if (startMs < earliestStartMs || startMs - gainMs >= earliestStartMs) return false;
-  return counted(cluster, 'L7: a fast monotonic clock after an unset wall clock');
+  return recordExcuse(cluster, 'L7: a fast monotonic clock after an unset wall clock');
 }

@@ -17,7 +17,7 @@ export interface OldMachine {
 }
 
 /** With one range per machine, the pool is split into 2^ownBits ranges. */
-const ownBits = 5;
+const rangeSplitBits = 5;
 
 const allocators = new WeakMap<World, OldAllocator>();
 
@@ -36,15 +36,15 @@ export class OldAllocator {
     this.#cluster = cluster;
     this.pool = cluster.space.all[0] as Pool;
     this.isShared = isShared;
-    const whole = prefixOf(this.pool.prefix);
-    const length = whole.length + ownBits;
+    const poolPrefix = prefixOf(this.pool.prefix);
+    const length = poolPrefix.length + rangeSplitBits;
     const rangeOf = (at: number): Prefix => {
-      if (isShared) return { ...whole, length: whole.length + 1 };
-      const value = whole.value + (BigInt(at) << BigInt(bitsOf(whole.family) - length));
-      return { ...whole, value, length };
+      if (isShared) return { ...poolPrefix, length: poolPrefix.length + 1 };
+      const value = poolPrefix.value + (BigInt(at) << BigInt(bitsOf(poolPrefix.family) - length));
+      return { ...poolPrefix, value, length };
     };
     this.machines = cluster.nodes
-      .slice(0, 2 ** ownBits)
+      .slice(0, 2 ** rangeSplitBits)
       .map((node, at) => ({ node, range: rangeOf(at), isRunning: true, containers: new Set() }));
     allocators.set(cluster, this);
   }

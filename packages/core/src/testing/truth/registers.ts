@@ -13,7 +13,7 @@ import type { Ballot, Versioned } from '../../register/types.ts';
 import type { Machine, Registers, World } from '../contract/index.ts';
 
 /** One decided value of a register. */
-interface Decided {
+interface DecidedValue {
   readonly epoch: number;
   readonly ballot: Ballot;
   readonly version: number;
@@ -23,14 +23,14 @@ interface Decided {
 }
 
 /** The register of one member that guardians keep. */
-interface Guarded {
+interface GuardedRegister {
   /** The guardians that have accepted each proposal, keyed by epoch, ballot and digest. */
   readonly votes: Map<string, Set<string>>;
   /** Digests of what is decided, by version. */
   readonly digests: Map<number, string>;
   /** The epochs and ballots in which a value was decided. */
   readonly ballots: Set<string>;
-  latest: Decided | undefined;
+  latest: DecidedValue | undefined;
   /** The id of the owner's database that stored the register before it had guardians. */
   initialStoreId: string | undefined;
 }
@@ -39,63 +39,65 @@ interface Guarded {
 export class SimRegisters implements Registers<Machine> {
   private readonly cluster: World;
   private readonly unguardedEstates = new Map<Machine, Estate>();
-  private readonly guarded = new Map<string, Guarded>();
+  private readonly guardedRegisters = new Map<string, GuardedRegister>();
   /** The member and ballot of each write to a register that had no guardians yet. */
-  private readonly alone = new Set<string>();
+  private readonly unguardedWrites = new Set<string>();
 
   constructor(cluster: World) {
     this.cluster = cluster;
   }
 
   stored(node: Machine, { ballot, estate }: Versioned, isFault = false): void {
-    const register = this.guarded.get(node.member);
-    const alone = `${node.member} ${textOf(1, ballot)}`;
+    const register = this.guardedRegisters.get(node.member);
+    const writeKey = `${node.member} ${ballotText(1, ballot)}`;
     if (register === undefined) {
-      this.alone.add(alone);
-      return this.change(node, estate);
+      this.unguardedWrites.add(writeKey);
+      return this.setEstate(node, estate);
     }
     // Allow the new register with which a member starts after it lost its database, as long as that register owns
     // nothing.
-    const isNew =
+    const hasNewStore =
       register.initialStoreId !== undefined && register.initialStoreId !== node.disk.storeId;
-    if (isNew && estate.guardians.epoch <= 1 && estate.holdings.length === 0) return;
+    if (hasNewStore && estate.guardians.epoch <= 1 && estate.holdings.length === 0) return;
     // An owner may read back, and store again, a value that it wrote before it had guardians.
-    if (estate.guardians.epoch <= 1 && this.alone.has(alone)) return;
-    if (isFault || register.ballots.has(textOf(estate.guardians.epoch, ballot))) return;
+    if (estate.guardians.epoch <= 1 && this.unguardedWrites.has(writeKey)) return;
+    if (isFault || register.ballots.has(ballotText(estate.guardians.epoch, ballot))) return;
     this.cluster.violated(
       'linearizable',
-      `${node.name} stores ${textOf(estate.guardians.epoch, ballot)} as its register, which its guardians never decided`,
+      `${node.name} stores ${ballotText(estate.guardians.epoch, ballot)} as its register, which its guardians never decided`,
     );
   }
 
   accepted(record: AcceptorRecord<Estate>, accepted: Accepted<Estate>): void {
     const { owner, set, guardian } = record;
     const { ballot, digest } = accepted;
-    const register = this.open(owner);
+    const register = this.getOrCreate(owner);
     if (set.epoch === 1 && guardian.member === owner) register.initialStoreId = guardian.store;
-    const key = `${textOf(set.epoch, ballot)} ${digest}`;
+    const key = `${ballotText(set.epoch, ballot)} ${digest}`;
     const votes = register.votes.get(key) ?? new Set();
     register.votes.set(key, votes.add(guardianKey(guardian)));
-    if (votes.size === quorumOf(set)) this.decided(register, record, accepted);
+    if (votes.size === quorumOf(set)) this.onDecided(register, record, accepted);
   }
 
   all(): readonly Estate[] {
-    const guarded = [...this.guarded.values()].flatMap(({ latest }) => latest?.estate ?? []);
+    const guarded = [...this.guardedRegisters.values()].flatMap(
+      ({ latest }) => latest?.estate ?? [],
+    );
     return [...this.unguardedEstates.values(), ...guarded];
   }
 
   of(member: string): readonly Estate[] {
-    const latest = this.guarded.get(member)?.latest;
+    const latest = this.guardedRegisters.get(member)?.latest;
     if (latest !== undefined) return [latest.estate];
     return this.cluster.nodesOf(member).flatMap((node) => this.unguardedEstates.get(node) ?? []);
   }
 
   setsOf(member: string): readonly GuardianSet[] {
-    return this.guarded.get(member)?.latest?.sets ?? [];
+    return this.guardedRegisters.get(member)?.latest?.sets ?? [];
   }
 
-  private open(owner: string): Guarded {
-    const known = this.guarded.get(owner);
+  private getOrCreate(owner: string): GuardedRegister {
+    const known = this.guardedRegisters.get(owner);
     if (known !== undefined) return known;
     const register = {
       votes: new Map(),
@@ -104,19 +106,19 @@ export class SimRegisters implements Registers<Machine> {
       latest: undefined,
       initialStoreId: undefined,
     };
-    this.guarded.set(owner, register);
+    this.guardedRegisters.set(owner, register);
     return register;
   }
 
-  private decided(
-    register: Guarded,
+  private onDecided(
+    register: GuardedRegister,
     { owner, set }: AcceptorRecord<Estate>,
     { ballot, digest, cell }: Accepted<Estate>,
   ): void {
     const { version, value, next } = cell;
     const { latest, digests, ballots } = register;
     const other = digests.get(version);
-    ballots.add(textOf(set.epoch, ballot));
+    ballots.add(ballotText(set.epoch, ballot));
     digests.set(version, digest);
     if (other !== undefined && other !== digest) {
       return this.cluster.violated(
@@ -125,12 +127,16 @@ export class SimRegisters implements Registers<Machine> {
       );
     }
     const order = latest && (set.epoch - latest.epoch || compareBallots(ballot, latest.ballot));
-    if (latest !== undefined && order !== undefined && !this.replaces(owner, set, latest)) {
+    if (
+      latest !== undefined &&
+      order !== undefined &&
+      !this.isReplacedByCensus(owner, set, latest)
+    ) {
       const isOlder = version < latest.version;
       if (order > 0 ? isOlder : version > latest.version) {
         return this.cluster.violated(
           'linearizable',
-          `the register of ${owner} decided version ${version} in ${textOf(set.epoch, ballot)} and ${latest.version} in ${textOf(latest.epoch, latest.ballot)}: one of the two decisions was lost`,
+          `the register of ${owner} decided version ${version} in ${ballotText(set.epoch, ballot)} and ${latest.version} in ${ballotText(latest.epoch, latest.ballot)}: one of the two decisions was lost`,
         );
       }
       if (order <= 0) return;
@@ -138,31 +144,35 @@ export class SimRegisters implements Registers<Machine> {
     const sets = next === undefined ? [set] : [set, next];
     register.latest = { epoch: set.epoch, ballot, version, estate: value, sets };
     const [node] = this.cluster.nodesOf(owner);
-    if (node !== undefined) this.change(node, value, latest?.estate);
+    if (node !== undefined) this.setEstate(node, value, latest?.estate);
   }
 
   /**
    * True if a census made the owner its own only guardian (`set`), in an epoch that the register had already reached.
    * That is excused if force-forgotten guardians had reached the epoch without the owner's knowledge.
    */
-  private replaces(owner: string, set: GuardianSet, { epoch, sets: [lost] }: Decided): boolean {
-    if (set.epoch > epoch || lost === undefined || set.members.length > 1) return false;
+  private isReplacedByCensus(
+    owner: string,
+    set: GuardianSet,
+    { epoch, sets: [lostSet] }: DecidedValue,
+  ): boolean {
+    if (set.epoch > epoch || lostSet === undefined || set.members.length > 1) return false;
     const { cluster } = this;
     const restoredSet = cluster.nodesOf(owner)[0]?.replica?.registers.givenBack(owner);
-    const left = lost.members.filter(({ member }) => !cluster.givenUp.members.has(member));
-    if (restoredSet?.epoch !== set.epoch || left.length >= quorumOf(lost)) return false;
+    const survivors = lostSet.members.filter(({ member }) => !cluster.givenUp.members.has(member));
+    if (restoredSet?.epoch !== set.epoch || survivors.length >= quorumOf(lostSet)) return false;
     cluster.excuse('linearizable', 'a change of guardians that only force-forgotten members knew');
     return true;
   }
 
   /** Records a new true estate for this node's member, and tells the checkers. */
-  private change(node: Machine, after: Estate, before = this.unguardedEstates.get(node)): void {
-    if (this.guarded.has(node.member)) this.unguardedEstates.delete(node);
+  private setEstate(node: Machine, after: Estate, before = this.unguardedEstates.get(node)): void {
+    if (this.guardedRegisters.has(node.member)) this.unguardedEstates.delete(node);
     else this.unguardedEstates.set(node, after);
     if (before !== after) this.cluster.registered(node, before, after);
   }
 }
 
-function textOf(epoch: number, { counter, proposer, bootNonce }: Ballot): string {
+function ballotText(epoch: number, { counter, proposer, bootNonce }: Ballot): string {
   return `epoch ${epoch} ballot ${counter}/${proposer}/${bootNonce}`;
 }

@@ -67,6 +67,7 @@ export function isWrittenOff(world: World, member: string): boolean {
 export function wasGivenUp(world: World, member: string): boolean {
   const { wronglyForgotten, returned } = world;
   if (returned.has(member) && isNamedInCensus(world, member)) return true;
-  const isBack = returned.has(member) && world.nodesOf(member).some(({ disk }) => disk.offline);
-  return (isBack || wronglyForgotten.has(member)) && isSealed(world, member);
+  const isBackWithOfflineBlocks =
+    returned.has(member) && world.nodesOf(member).some(({ disk }) => disk.offline);
+  return (isBackWithOfflineBlocks || wronglyForgotten.has(member)) && isSealed(world, member);
 }

@@ -4,7 +4,7 @@ import { compareBallots } from '../../register/ballot.ts';
 import type { AcceptorRecord } from '../../register/judgement.ts';
 import { guardianKey, quorumOf } from '../../register/quorum.ts';
 import type { Disk, Machine, WentBack, World } from '../contract/index.ts';
-import { storeOf } from './limits.ts';
+import { storeKeyOf } from './limits.ts';
 
 type StoredAcceptor = AcceptorRecord<Estate>;
 
@@ -13,9 +13,11 @@ type StoredAcceptor = AcceptorRecord<Estate>;
  * if it has a value and still votes.
  */
 export function canLose(cluster: World, victim: Machine): boolean {
-  const left = cluster.nodes.filter((node) => node !== victim && !node.isGone && !isCopy(node));
-  const byStore = new Map(left.map((node) => [storeOf(node), node]));
-  const suspects = new Set([...cluster.wentBack.values()].map(({ store }) => store));
+  const survivors = cluster.nodes.filter(
+    (node) => node !== victim && !node.isGone && !isClone(node),
+  );
+  const byStore = new Map(survivors.map((node) => [storeKeyOf(node), node]));
+  const rolledBackStores = new Set([...cluster.wentBack.values()].map(({ store }) => store));
   const quorumsSurvive = cluster.nodes.every(({ member }) =>
     cluster.registers.setsOf(member).every((set) => {
       const alive = set.members.filter((guardian) => {
@@ -23,7 +25,8 @@ export function canLose(cluster: World, victim: Machine): boolean {
         const register = `${member} ${set.epoch}`;
         // A rolled-back or cloned guardian stops voting when it notices, so it cannot be counted on.
         if (cluster.nodesOf(guardian.member).length > 1) return false;
-        if (suspects.has(guardianKey(guardian)) && node?.state?.booted !== true) return false;
+        if (rolledBackStores.has(guardianKey(guardian)) && node?.state?.booted !== true)
+          return false;
         if (cluster.wentBack.get(register)?.store === guardianKey(guardian)) return false;
         const acceptor = node?.disk.acceptors.get(register);
         return acceptor?.accepted !== undefined && acceptor.abstains === undefined;
@@ -31,20 +34,23 @@ export function canLose(cluster: World, victim: Machine): boolean {
       return alive.length >= quorumOf(set);
     }),
   );
-  return quorumsSurvive && left.every(({ disk }) => enlistedAt(cluster, disk).every(isLeft));
+  return (
+    quorumsSurvive &&
+    survivors.every(({ disk }) => futureEpochAcceptors(cluster, disk).every(hasEnlistedQuorum))
+  );
 
   // True if a quorum of the next guardians is still enlisted. Otherwise the register cannot move to them.
-  function isLeft(record: StoredAcceptor): boolean {
+  function hasEnlistedQuorum(record: StoredAcceptor): boolean {
     const { set } = record;
     const alive = set.members.filter((guardian) =>
-      byStore.get(guardianKey(guardian))?.disk.acceptors.has(nameOf(record)),
+      byStore.get(guardianKey(guardian))?.disk.acceptors.has(registerKey(record)),
     );
     return alive.length >= quorumOf(set);
   }
 }
 
 /** True for a clone. Clones are switched off eventually, and what only they store is then lost. */
-function isCopy(node: Machine): boolean {
+function isClone(node: Machine): boolean {
   return node.cluster.nodesOf(node.member)[0] !== node;
 }
 
@@ -52,7 +58,10 @@ function isCopy(node: Machine): boolean {
  * The registers that this node has agreed to guard in a future epoch, which the current guardians may start at any
  * time.
  */
-function enlistedAt({ registers }: World, { acceptors }: Disk): readonly StoredAcceptor[] {
+function futureEpochAcceptors(
+  { registers }: World,
+  { acceptors }: Disk,
+): readonly StoredAcceptor[] {
   return [...acceptors.values()].filter(({ owner, set, accepted }) => {
     const sets = registers.setsOf(owner);
     return accepted === undefined && sets.every(({ epoch }) => set.epoch > epoch);
@@ -63,7 +72,7 @@ function enlistedAt({ registers }: World, { acceptors }: Disk): readonly StoredA
  * The smallest set of guardians that survives one unnoticed rollback. With three, a guardian that forgot its vote and
  * one that never voted form a quorum for a different value. With four, those two are short of the quorum of three.
  */
-const survivesOne = 4;
+const minGuardiansForRollback = 4;
 
 /**
  * True if guardians survive a rollback of this node by `writes`. That requires that:
@@ -75,14 +84,15 @@ const survivesOne = 4;
  */
 export function allowGoBack(cluster: World, victim: Machine, writes: number): boolean {
   const { disk } = victim;
-  if (!seesLoss(victim, writes) || restoresOfflineBlock(disk, writes)) return false;
-  const store = storeOf(victim);
+  if (!canDetectWipe(victim, writes) || restoresOfflineBlock(disk, writes)) return false;
+  const store = storeKeyOf(victim);
   const acceptors = [...disk.acceptors.values()];
-  const isOne = (each: StoredAcceptor): boolean =>
-    (cluster.wentBack.get(nameOf(each))?.store ?? store) === store;
-  if (!canLose(cluster, victim) || !acceptors.every(isOne)) return false;
-  if (disk.forgottenBy(writes).some(({ set }) => set.members.length < survivesOne)) return false;
-  for (const record of acceptors) cluster.wentBack.set(nameOf(record), { store, was: record });
+  const isOnlyRollback = (each: StoredAcceptor): boolean =>
+    (cluster.wentBack.get(registerKey(each))?.store ?? store) === store;
+  if (!canLose(cluster, victim) || !acceptors.every(isOnlyRollback)) return false;
+  if (disk.forgottenBy(writes).some(({ set }) => set.members.length < minGuardiansForRollback))
+    return false;
+  for (const record of acceptors) cluster.wentBack.set(registerKey(record), { store, was: record });
   return true;
 }
 
@@ -90,7 +100,7 @@ export function allowGoBack(cluster: World, victim: Machine, writes: number): bo
  * False if this rollback would keep the agent from detecting that its run directory was wiped. With a database from
  * before this boot's first block journal entry, a wipe looks like a fresh boot.
  */
-function seesLoss({ containers, disk }: Machine, writes: number): boolean {
+function canDetectWipe({ containers, disk }: Machine, writes: number): boolean {
   return !containers.isWiped || disk.keepsNotes(writes);
 }
 
@@ -108,18 +118,18 @@ function restoresOfflineBlock({ history, offline }: Disk, writes: number): boole
  * longer guard the same register.
  */
 export function allowGoBackAgain(cluster: World, victim: Machine, writes: number): boolean {
-  if (!seesLoss(victim, writes) || restoresOfflineBlock(victim.disk, writes)) return false;
-  const forgotten = victim.disk
+  if (!canDetectWipe(victim, writes) || restoresOfflineBlock(victim.disk, writes)) return false;
+  const lostVotes = victim.disk
     .forgottenBy(writes)
     .filter((each) => !isOwnInitialRegister(victim, each));
-  return allowContradiction(cluster, victim, forgotten, false);
+  return allowConflictingVotes(cluster, victim, lostVotes, false);
 }
 
 /**
  * The smallest cluster in which a machine may be cloned. With fewer members, a set of guardians may shrink to three
  * while the clone runs. Three guardians can decide two values if one of them and its clone vote differently.
  */
-const fewestWithCopy = 6;
+const minMembersForClone = 6;
 
 /**
  * True if the registers that this machine guards stay safe when it is cloned, although it and its clone may vote for
@@ -127,9 +137,11 @@ const fewestWithCopy = 6;
  */
 export function allowCopy(cluster: World, victim: Machine): boolean {
   const living = new Set(cluster.nodes.filter(({ isGone }) => !isGone).map(({ member }) => member));
-  if (living.size < fewestWithCopy) return false;
-  const acceptors = [...victim.disk.acceptors.values()].filter((each) => isCurrent(cluster, each));
-  return allowContradiction(cluster, victim, acceptors, true);
+  if (living.size < minMembersForClone) return false;
+  const acceptors = [...victim.disk.acceptors.values()].filter((each) =>
+    isEpochCurrent(cluster, each),
+  );
+  return allowConflictingVotes(cluster, victim, acceptors, true);
 }
 
 /**
@@ -144,50 +156,53 @@ function isOwnInitialRegister({ member }: Machine, { owner, set }: StoredAccepto
  * True unless the epoch of this guarded register has ended. Cloning a guardian of an ended epoch does no harm, because
  * the reconfiguration is final as long as that epoch's guardians lose no state.
  */
-function isCurrent({ registers }: World, { owner, set }: StoredAcceptor): boolean {
+function isEpochCurrent({ registers }: World, { owner, set }: StoredAcceptor): boolean {
   return registers.setsOf(owner).every(({ epoch }) => set.epoch >= epoch);
 }
 
-function allowContradiction(
+function allowConflictingVotes(
   cluster: World,
   victim: Machine,
-  wrong: readonly StoredAcceptor[],
-  isForGood: boolean,
+  unreliableVotes: readonly StoredAcceptor[],
+  isPermanent: boolean,
 ): boolean {
   const { disk } = victim;
-  const store = storeOf(victim);
-  if (!canLose(cluster, victim) || wrong.some(({ set }) => set.members.length < survivesOne)) {
+  const store = storeKeyOf(victim);
+  if (
+    !canLose(cluster, victim) ||
+    unreliableVotes.some(({ set }) => set.members.length < minGuardiansForRollback)
+  ) {
     return false;
   }
-  const acceptors = [...disk.acceptors.values()].filter((each) => isCurrent(cluster, each));
-  const concerned = new Set([...wrong, ...acceptors]);
-  for (const record of concerned) {
-    const other = cluster.wentBack.get(nameOf(record));
+  const acceptors = [...disk.acceptors.values()].filter((each) => isEpochCurrent(cluster, each));
+  const affected = new Set([...unreliableVotes, ...acceptors]);
+  for (const record of affected) {
+    const other = cluster.wentBack.get(registerKey(record));
     if (other !== undefined && other.store !== store && !hasCaughtUp(cluster, record, other)) {
       return false;
     }
   }
-  for (const record of concerned) {
-    const before = cluster.wentBack.get(nameOf(record));
+  for (const record of affected) {
+    const before = cluster.wentBack.get(registerKey(record));
     const isBehind = before?.store === store && !hasCaughtUp(cluster, record, before);
-    const was = isForGood ? undefined : isBehind ? before.was : record;
-    cluster.wentBack.set(nameOf(record), { store, was });
+    const stateBeforeFault = isPermanent ? undefined : isBehind ? before.was : record;
+    cluster.wentBack.set(registerKey(record), { store, was: stateBeforeFault });
   }
   return true;
 }
 
-function nameOf({ owner, set }: StoredAcceptor): string {
+function registerKey({ owner, set }: StoredAcceptor): string {
   return `${owner} ${set.epoch}`;
 }
 
 /** True if a rolled-back guardian has since promised and accepted ballots at least as high as those that it lost. */
 function hasCaughtUp({ nodes }: World, record: StoredAcceptor, { store, was }: WentBack): boolean {
   if (was?.accepted === undefined) return false;
-  const node = nodes.find((each) => storeOf(each) === store && !each.isGone);
-  const now = node?.disk.acceptors.get(nameOf(record));
-  if (now?.accepted === undefined || now.abstains !== undefined) return false;
+  const node = nodes.find((each) => storeKeyOf(each) === store && !each.isGone);
+  const current = node?.disk.acceptors.get(registerKey(record));
+  if (current?.accepted === undefined || current.abstains !== undefined) return false;
   return (
-    compareBallots(now.promised, was.promised) >= 0 &&
-    compareBallots(now.accepted.ballot, was.accepted.ballot) >= 0
+    compareBallots(current.promised, was.promised) >= 0 &&
+    compareBallots(current.accepted.ballot, was.accepted.ballot) >= 0
   );
 }

@@ -59,17 +59,17 @@ export const optionNames: readonly string[] = Object.keys(optionKinds);
 /** The most blocks in a simulated cluster, which is the most entries that a `Map` can hold. */
 const maxBlocks = 2 ** 24;
 
-const hooks = Object.keys(byHook([]));
+const hooks = Object.keys(groupByHook([]));
 
 /** Invariants that the simulator checks itself, whichever checkers are configured. */
-const alwaysWatched = ['S5', 'S8', 'L4', 'L5', 'linearizable', 'own'];
+const builtInInvariants = ['S5', 'S8', 'L4', 'L5', 'linearizable', 'own'];
 
 const messageFaults = faultNames.filter(
   (name) => faultTable[name].unit === 'share' && name !== 'writeError',
 );
 
 /** The highest rate that a script may set, above what random mixes draw: every message, or once per millisecond. */
-const possible = ({ unit }: FaultShape): number => (unit === 'share' ? 1 : 3_600_000);
+const maxPossibleRate = ({ unit }: FaultShape): number => (unit === 'share' ? 1 : 3_600_000);
 
 /** Throws if the options, the pools or the checkers are invalid. */
 export function checkClusterOptions(
@@ -87,8 +87,10 @@ export function checkClusterOptions(
   const { pools, spare, tuning = {}, tolerated = [] } = options;
   must(checkPools(pools));
   // Check that no pool overlaps `spare`, except the pools that were placed inside it to have room to grow.
-  const apart = pools.filter((pool) => pool.prefix === spare?.prefix || !liesIn(spare, pool));
-  if (spare !== undefined) must(checkPools([...apart, spare]));
+  const poolsOutsideSpare = pools.filter(
+    (pool) => pool.prefix === spare?.prefix || !liesIn(spare, pool),
+  );
+  if (spare !== undefined) must(checkPools([...poolsOutsideSpare, spare]));
   const tracksBlocks = checkers.some(({ invariant }) => invariant === 'S3');
   if (tracksBlocks && new Space(pools).blocks > maxBlocks)
     throw new Error(
@@ -98,8 +100,11 @@ export function checkClusterOptions(
   for (const [name, value] of Object.entries(tuning)) mustBe('number', name, value);
   checkCheckpoints(options);
   for (const checker of checkers) checkHooks(checker);
-  const watched = new Set([...checkers.map(({ invariant }) => invariant), ...alwaysWatched]);
-  mustKnow('invariant of this run', tolerated, [...watched]);
+  const checkedInvariants = new Set([
+    ...checkers.map(({ invariant }) => invariant),
+    ...builtInInvariants,
+  ]);
+  mustKnow('invariant of this run', tolerated, [...checkedInvariants]);
 }
 
 function checkCheckpoints({ checkpoints, areReplicasShared }: ClusterOptions): void {
@@ -131,14 +136,14 @@ export function checkScript({ lastsMs, events }: Script, faultEvents: readonly F
   if (!('faults' in events)) {
     const kinds = events.net.map(({ kind }) => kind);
     mustKnow('message fault', kinds, messageFaults);
-    checkFaults({ writeError: events.writeErrors }, possible);
+    checkFaults({ writeError: events.writeErrors }, maxPossibleRate);
     return;
   }
   const { faults, workload = {} } = events;
-  checkFaults(faults, possible);
-  const daily = names.filter((name) => !isFault(name));
+  checkFaults(faults, maxPossibleRate);
+  const workloadNames = names.filter((name) => !isFault(name));
   const hint = ' (fault rates belong in `faults`)';
-  mustKnow('workload event', Object.keys(workload), daily, hint);
+  mustKnow('workload event', Object.keys(workload), workloadNames, hint);
   for (const [name, rate] of Object.entries(workload)) {
     mustBe('number of times an hour', `the rate of ${name}`, rate);
   }
@@ -153,8 +158,8 @@ function checkActions(
     if (!known.has(name)) mustKnow('event', [name], [...known]);
     mustBe('number of milliseconds', `the time of ${name}`, atMs);
     if (atMs <= lastsMs) continue;
-    const when = `${name} is scheduled after ${atMs} ms, but the run ends after ${lastsMs}`;
-    throw new Error(`${when}: schedule it earlier, or increase lastsMs`);
+    const problem = `${name} is scheduled after ${atMs} ms, but the run ends after ${lastsMs}`;
+    throw new Error(`${problem}: schedule it earlier, or increase lastsMs`);
   }
 }
 
@@ -165,15 +170,16 @@ export function mustKnow(
   known: readonly string[],
   hint: string = '',
 ): void {
-  const wrong = names.find((name) => !known.includes(name));
-  if (wrong === undefined) return;
-  throw new Error(`no ${kind} is named ${wrong}${hint}: ${known.join(', ')}`);
+  const unknownName = names.find((name) => !known.includes(name));
+  if (unknownName === undefined) return;
+  throw new Error(`no ${kind} is named ${unknownName}${hint}: ${known.join(', ')}`);
 }
 
 /** Throws unless the value is a number of this kind, and at least `least`. */
 export function mustBe(kind: Kind, name: string, value: unknown, least: number = 0): void {
-  const isKind = kind === 'whole number' ? Number.isSafeInteger(value) : Number.isFinite(value);
-  if (isKind && (value as number) >= least) return;
+  const isValidNumber =
+    kind === 'whole number' ? Number.isSafeInteger(value) : Number.isFinite(value);
+  if (isValidNumber && (value as number) >= least) return;
   const text = typeof value === 'string' ? JSON.stringify(value) : String(value);
   throw new Error(`${name} is ${text}, not a ${kind} of at least ${least}`);
 }
@@ -185,18 +191,20 @@ export type Hook = Exclude<keyof Checker, 'invariant' | 'says'>;
  * Groups the checkers by hook, in the given order. That saves time, because most checkers handle only one kind of
  * event.
  */
-export function byHook(checkers: readonly Checker[]): Readonly<Record<Hook, readonly Checker[]>> {
-  const wanting = (hook: Hook): readonly Checker[] =>
+export function groupByHook(
+  checkers: readonly Checker[],
+): Readonly<Record<Hook, readonly Checker[]>> {
+  const checkersWith = (hook: Hook): readonly Checker[] =>
     checkers.filter((each) => each[hook] !== undefined);
   return {
-    claimed: wanting('claimed'),
-    freed: wanting('freed'),
-    answered: wanting('answered'),
-    register: wanting('register'),
-    stored: wanting('stored'),
-    stepped: wanting('stepped'),
-    alarm: wanting('alarm'),
-    checkpoint: wanting('checkpoint'),
-    settled: wanting('settled'),
+    claimed: checkersWith('claimed'),
+    freed: checkersWith('freed'),
+    answered: checkersWith('answered'),
+    register: checkersWith('register'),
+    stored: checkersWith('stored'),
+    stepped: checkersWith('stepped'),
+    alarm: checkersWith('alarm'),
+    checkpoint: checkersWith('checkpoint'),
+    settled: checkersWith('settled'),
   };
 }

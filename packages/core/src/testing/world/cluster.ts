@@ -29,9 +29,16 @@ import {
 import { firstWallMs, ModelRunDir, SimDisk, SimNode } from '../machine/index.ts';
 import { EventQueue } from '../time/index.ts';
 import { SimGivenUp, SimRegisters } from '../truth/index.ts';
-import { byHook, checkClusterOptions, type Hook, mustBe } from './checkRun.ts';
+import { checkClusterOptions, groupByHook, type Hook, mustBe } from './checkRun.ts';
 import { Coverage } from './coverage.ts';
-import { estateText, genesisOf, memberIdIn, pastOf, withParsedPools, zoneOf } from './genesis.ts';
+import {
+  buildGenesis,
+  estateText,
+  initialDiskState,
+  memberIdAt,
+  withParsedPools,
+  zoneOf,
+} from './genesis.ts';
 import { codeOf, History } from './history.ts';
 import { SimLinks } from './links.ts';
 import { SimReplicas } from './replicas.ts';
@@ -97,18 +104,18 @@ export class Cluster implements World<SimNode> {
     this.random = new Random(seed, 1);
     this.poolNames = pools.filter((pool) => !pool.durable).map((pool) => pool.name);
     this.space = new Space(pools, options.spare);
-    this.genesis = genesisOf(seed, pools, Math.min(size, options.founders ?? 1));
+    this.genesis = buildGenesis(seed, pools, Math.min(size, options.founders ?? 1));
     this.history = new History(options.isTraced ?? false);
     this.links = new SimLinks(this, listedFates([]), options);
-    this.checkersByHook = byHook(checkers);
+    this.checkersByHook = groupByHook(checkers);
     this.replicas = new SimReplicas(this.genesis, options);
     for (let index = 0; index < size; index += 1) this.addNode().start();
   }
 
   addNode(sponsor?: Machine): SimNode {
     const index = this.nodes.length;
-    const signer = fakeSigner(memberIdIn(this.genesis.pools, index));
-    const { estate, updates } = pastOf(signer.member, this.genesis, this.options);
+    const signer = fakeSigner(memberIdAt(this.genesis.pools, index));
+    const { estate, updates } = initialDiskState(signer.member, this.genesis, this.options);
     const ballot = { counter: 0, proposer: signer.member, bootNonce: '' };
     const store = `store-${index}`;
     this.replicas.admissions.admit(index, sponsor, (member) => this.mayBeRetired(member));
@@ -119,8 +126,11 @@ export class Cluster implements World<SimNode> {
 
   place(signer: Signer, disk: Disk): SimNode {
     const { options, space } = this;
-    const chance = { wallMs: () => firstWallMs + this.nowMs, random: () => this.random.next() };
-    const parts = { space, disk, machine: this.nodes.length, ...chance };
+    const clockAndRandom = {
+      wallMs: () => firstWallMs + this.nowMs,
+      random: () => this.random.next(),
+    };
+    const parts = { space, disk, machine: this.nodes.length, ...clockAndRandom };
     const run = options.runDir?.(parts) ?? new ModelRunDir(parts);
     const node = new SimNode(this, this.nodes.length, {
       signer,
@@ -149,8 +159,8 @@ export class Cluster implements World<SimNode> {
   /** True if a checkpoint may retire this member. Admissions that it signs after that are invalid. */
   private mayBeRetired(member: string): boolean {
     if (this.options.checkpoints === undefined) return false;
-    const isEnded = this.registers.of(member).some(({ sealed }) => sealed === true);
-    return isEnded || this.nodesOf(member).every(({ isGone }) => isGone);
+    const isSealed = this.registers.of(member).some(({ sealed }) => sealed === true);
+    return isSealed || this.nodesOf(member).every(({ isGone }) => isGone);
   }
 
   nodesOf(member: string): readonly SimNode[] {
@@ -227,7 +237,7 @@ export class Cluster implements World<SimNode> {
     this.history.add(this.nowMs, address, node.index);
     this.say(() => `${node.name} puts ${this.space.textOf(address)} on a container`);
     for (const each of this.checkersByHook.claimed)
-      this.verdict(each, each.claimed?.(node, address, name));
+      this.reportProblem(each, each.claimed?.(node, address, name));
   }
 
   /** @internal */ freed(node: Machine, address: number): void {
@@ -237,19 +247,19 @@ export class Cluster implements World<SimNode> {
 
   /** @internal */ answered(node: Machine, container: string, addresses: readonly number[]): void {
     for (const each of this.checkersByHook.answered) {
-      this.verdict(each, each.answered?.(node, container, addresses));
+      this.reportProblem(each, each.answered?.(node, container, addresses));
     }
   }
 
   /** @internal */ registered(node: Machine, before: Estate | undefined, after: Estate): void {
     this.say(() => `${node.name} owns ${estateText(after)}`);
     for (const each of this.checkersByHook.register) {
-      this.verdict(each, each.register?.(node, before, after));
+      this.reportProblem(each, each.register?.(node, before, after));
     }
   }
 
   /** @internal */ stored(node: Machine): void {
-    for (const each of this.checkersByHook.stored) this.verdict(each, each.stored?.(node));
+    for (const each of this.checkersByHook.stored) this.reportProblem(each, each.stored?.(node));
   }
 
   /** @internal */ stepping(node: Machine, what: string): void {
@@ -258,31 +268,33 @@ export class Cluster implements World<SimNode> {
   }
 
   /** @internal */ stepped(node: Machine, input: Input): void {
-    for (const each of this.checkersByHook.stepped) this.verdict(each, each.stepped?.(node, input));
+    for (const each of this.checkersByHook.stepped)
+      this.reportProblem(each, each.stepped?.(node, input));
   }
 
   /** @internal */ alarmed(node: Machine, alarm: Alarm): void {
     node.alarms.push(alarm);
     this.history.add(this.nowMs, codeOf(alarm.code), node.index);
     this.say(() => `${node.name} raises ${alarm.code}: ${alarm.message}`);
-    for (const each of this.checkersByHook.alarm) this.verdict(each, each.alarm?.(node, alarm));
+    for (const each of this.checkersByHook.alarm)
+      this.reportProblem(each, each.alarm?.(node, alarm));
   }
 
   /** @internal */ tookCheckpoint(node: Machine, taken: TakenCheckpoint): void {
     const { generation, id, isChecked } = taken;
-    const how = isChecked ? 'recomputed' : 'downloaded';
-    this.checkpoints[how] += 1;
+    const source = isChecked ? 'recomputed' : 'downloaded';
+    this.checkpoints[source] += 1;
     if (!this.liars.has(node.member)) this.checkpoints.generations.set(id, generation);
-    this.say(() => `${node.name} takes checkpoint ${generation} (${id.slice(0, 8)}), ${how}`);
+    this.say(() => `${node.name} takes checkpoint ${generation} (${id.slice(0, 8)}), ${source}`);
     for (const each of this.checkersByHook.checkpoint)
-      this.verdict(each, each.checkpoint?.(node, taken));
+      this.reportProblem(each, each.checkpoint?.(node, taken));
   }
 
   /** @internal */ settled(): void {
-    for (const each of this.checkersByHook.settled) this.verdict(each, each.settled?.(this));
+    for (const each of this.checkersByHook.settled) this.reportProblem(each, each.settled?.(this));
   }
 
-  private verdict(checker: Checker, problem: string | undefined): void {
+  private reportProblem(checker: Checker, problem: string | undefined): void {
     if (problem !== undefined) this.violated(checker.invariant, problem);
   }
 }

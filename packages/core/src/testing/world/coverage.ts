@@ -1,7 +1,7 @@
 /** Counts the faults that a run injected, and its crashes by cause of the write, crash point and nearby fault. */
 
 /** A crash is counted together with each fault that was injected up to this many milliseconds before it. */
-const nearMs = 60_000;
+const recentFaultWindowMs = 60_000;
 
 /** Counts the faults and crashes of one or many runs. */
 export class Coverage {
@@ -9,19 +9,19 @@ export class Coverage {
   readonly faults: Map<string, number> = new Map();
   /** Crash counts, keyed by `cause of the write|crash point|recent other fault`. */
   readonly crashes: Map<string, number> = new Map();
-  private readonly lastMs = new Map<string, number>();
+  private readonly lastInjectedMs = new Map<string, number>();
 
   /** Counts a fault injected at this virtual time. */
   struck(fault: string, nowMs: number): void {
     add(this.faults, fault);
-    this.lastMs.set(fault, nowMs);
+    this.lastInjectedMs.set(fault, nowMs);
   }
 
   /** Counts a crash, and each fault injected in the minute before it. */
   crashed(point: string, cause: string, nowMs: number): void {
     add(this.crashes, `${cause}|${point}|`);
-    for (const [fault, atMs] of this.lastMs) {
-      if (nowMs - atMs <= nearMs && fault !== point)
+    for (const [fault, atMs] of this.lastInjectedMs) {
+      if (nowMs - atMs <= recentFaultWindowMs && fault !== point)
         add(this.crashes, `${cause}|${point}|${fault}`);
     }
   }

@@ -40,7 +40,7 @@ export function memberName(index: number): string {
  * The member id of a node in a cluster with these pools. The name log accepts only the characters of peer ids, so with
  * a `durable=only` pool, `node-10` becomes `node1o`.
  */
-export function memberIdIn(pools: readonly Pool[], index: number): string {
+export function memberIdAt(pools: readonly Pool[], index: number): string {
   const name = memberName(index);
   return pools.some(({ durable }) => durable) ? name.replace('-', '').replaceAll('0', 'o') : name;
 }
@@ -60,7 +60,7 @@ export function estateText(estate: Estate): string {
  * Builds the genesis of a simulated cluster. The founders get equal parts of each pool, as far as powers of two and
  * whole blocks allow.
  */
-export function genesisOf(seed: number, pools: readonly Pool[], founders: number): Genesis {
+export function buildGenesis(seed: number, pools: readonly Pool[], founders: number): Genesis {
   const parts = founders > 1 ? 2 ** Math.ceil(Math.log2(founders)) : 1;
   const prefixes: { pool: string; prefix: string }[][] = Array.from({ length: founders }, () => []);
   for (const { name, prefix, blockLength } of pools) {
@@ -73,7 +73,7 @@ export function genesisOf(seed: number, pools: readonly Pool[], founders: number
     }
   }
   const list: Founder[] = prefixes.map((each, index) => ({
-    member: memberIdIn(pools, index),
+    member: memberIdAt(pools, index),
     prefixes: each,
   }));
   const nonce = (seed >>> 0).toString(16).padStart(32, '0');
@@ -81,7 +81,7 @@ export function genesisOf(seed: number, pools: readonly Pool[], founders: number
 }
 
 /** A member's disk before its first start: from `options.past`, or else its share of the genesis. */
-export function pastOf(member: string, genesis: Genesis, { past }: ClusterOptions): Past {
+export function initialDiskState(member: string, genesis: Genesis, { past }: ClusterOptions): Past {
   if (past !== undefined) return past(member, genesis);
   return { estate: firstEstate(member, genesisHoldings(genesis, member)), updates: [] };
 }

@@ -48,7 +48,7 @@ export function codeOf(text: string): number {
 }
 
 /** A message in a few words, for traces. */
-export function textOf(input: Input): string {
+export function describeInput(input: Input): string {
   if (input.type === 'gossip') return 'gossip';
   if (input.type !== 'message') return input.type;
   const { message } = input;

@@ -15,7 +15,7 @@ import { mixed } from '../chance/index.ts';
 import type { Machine, Parcel, World } from '../contract/index.ts';
 
 type Gossip = Extract<Input, { type: 'gossip' }>;
-type Carried = Extract<Parcel, { update: Update }>;
+type GossipPayload = Extract<Parcel, { update: Update }>;
 
 /** The assumed size of a compressed entry, because simulated updates are never encoded. */
 const entryBytes = 400;
@@ -24,56 +24,56 @@ const entryBytes = 400;
  * The sizes of a node's gossip mesh, the peers to which it forwards updates. A mesh below `fewest` is refilled to
  * `wanted`, and one at `most` accepts no more peers.
  */
-const mesh = { fewest: 2, wanted: 3, most: 8 } as const;
+const meshSize = { fewest: 2, wanted: 3, most: 8 } as const;
 /**
  * How many peers outside a node's gossip mesh are told the ids of its recent updates: this share of them, and at least
  * `fewest`.
  */
 const advertiseFanout = { fewest: 3, share: 0.25 } as const;
 /** How many times an update's id is advertised, each time to newly drawn peers. */
-const rounds = 2;
-const beatMs = 1_000;
+const advertiseRounds = 2;
+const heartbeatMs = 1_000;
 /** The shortest interval between scans for gossip meshes whose maintenance is due. */
 const scanIntervalMs = 100;
 
 /** The network that carries the gossip. */
-interface Carrier {
+interface GossipNetwork {
   readonly cluster: Pick<World, 'nowMs' | 'after' | 'nodes'>;
   peersOf(node: Machine): readonly Machine[];
   /** The latency between two nodes. */
-  travelMs(from: Machine, to: Machine): number;
-  carry(from: Machine, to: Machine, parcel: Carried): void;
+  latencyMs(from: Machine, to: Machine): number;
+  send(from: Machine, to: Machine, payload: GossipPayload): void;
   /** Counts the traffic of an update that its receiver already has, without delivering it. */
-  carriesInVain(parcel: Carried): void;
+  countDuplicate(payload: GossipPayload): void;
   /** Counts the traffic of this many advertised or requested ids. */
   countIds(count: number): void;
 }
 
 /** The gossipsub state of one node. */
-interface Gossiper {
+interface GossipState {
   readonly mesh: Set<Machine>;
   readonly phaseMs: number;
-  beats: number;
-  draws: number;
+  lastHeartbeat: number;
+  drawCount: number;
   /** The updates that the node accepted in each recent second, newest first. */
-  readonly taken: (readonly Update[])[];
-  latest: Update[];
+  readonly recentUpdates: (readonly Update[])[];
+  newUpdates: Update[];
   isAdvertising: boolean;
   /** The batches that wait to be forwarded, and the agent's start count when they were created. */
-  outgoing?: { readonly life: number; readonly batches: GossipBatches<Machine, Update> };
+  outgoing?: { readonly startCount: number; readonly batches: GossipBatches<Machine, Update> };
 }
 
 /** Spreads updates through the gossip meshes of all nodes. */
 export class Relay {
-  private readonly carrier: Carrier;
+  private readonly network: GossipNetwork;
   /** For each update, when each node accepted it, by node index. */
-  private readonly taken = new WeakMap<object, number[]>();
-  private readonly gossipers: Gossiper[] = [];
+  private readonly acceptTimes = new WeakMap<object, number[]>();
+  private readonly gossipStates: GossipState[] = [];
   private isRefused = false;
   private lastScan = -1;
 
-  constructor(carrier: Carrier) {
-    this.carrier = carrier;
+  constructor(network: GossipNetwork) {
+    this.network = network;
   }
 
   /**
@@ -81,19 +81,20 @@ export class Relay {
    * `graftOnSubscribe`, that does not wait for the periodic maintenance.
    */
   connected(one: Machine, other: Machine): void {
-    const sizes = [one, other].map((node) => this.pruned(node).size);
-    if (Math.min(...sizes) >= mesh.fewest || Math.max(...sizes) >= mesh.most) return;
-    this.gossiperOf(one).mesh.add(other);
-    this.gossiperOf(other).mesh.add(one);
+    const sizes = [one, other].map((node) => this.prunedMesh(node).size);
+    if (Math.min(...sizes) >= meshSize.fewest || Math.max(...sizes) >= meshSize.most) return;
+    this.gossipStateOf(one).mesh.add(other);
+    this.gossipStateOf(other).mesh.add(one);
   }
 
   /** Sends a new update from its author to the peers in its gossip mesh. */
   publish(author: Machine, update: Update): void {
-    this.takes(author, update);
-    const own = this.meshOf(author);
-    const others = this.carrier.peersOf(author).filter((each) => !own.includes(each));
-    const missing = Math.max(0, mesh.wanted - own.length);
-    const peers = missing === 0 ? own : [...own, ...this.draw(author, others, missing)];
+    this.markAccepted(author, update);
+    const ownMesh = this.meshOf(author);
+    const others = this.network.peersOf(author).filter((each) => !ownMesh.includes(each));
+    const missing = Math.max(0, meshSize.wanted - ownMesh.length);
+    const peers =
+      missing === 0 ? ownMesh : [...ownMesh, ...this.pickRandomPeers(author, others, missing)];
     for (const to of peers) this.batchesOf(author).publish(to, update, sizeOf(update));
   }
 
@@ -103,81 +104,81 @@ export class Relay {
   }
 
   /** Delivers gossip to a node that lacks it, and forwards it if the node accepts it. */
-  take(from: Machine, to: Machine, gossip: Gossip): void {
+  deliver(from: Machine, to: Machine, gossip: Gossip): void {
     const { update } = gossip;
-    const { carrier } = this;
-    if (this.takenBy(update)[to.index] !== undefined) return;
+    const { network } = this;
+    if (this.acceptTimesOf(update)[to.index] !== undefined) return;
     this.isRefused = false;
     to.take(gossip);
-    if (this.isRefused || !to.isUp || to.pausedUntilMs > carrier.cluster.nowMs) return;
-    this.takes(to, update);
+    if (this.isRefused || !to.isUp || to.pausedUntilMs > network.cluster.nowMs) return;
+    this.markAccepted(to, update);
     for (const next of this.meshOf(to)) {
       if (next !== from) this.batchesOf(to).forward(next, update, sizeOf(update));
     }
   }
 
   private batchesOf(node: Machine): GossipBatches<Machine, Update> {
-    const { cluster } = this.carrier;
-    const gossiper = this.gossiperOf(node);
-    const { life } = node;
-    if (gossiper.outgoing?.life === life) return gossiper.outgoing.batches;
-    const after = (ms: number, then: () => void): void =>
+    const { cluster } = this.network;
+    const gossipState = this.gossipStateOf(node);
+    const { life: startCount } = node;
+    if (gossipState.outgoing?.startCount === startCount) return gossipState.outgoing.batches;
+    const after = (ms: number, callback: () => void): void =>
       cluster.after(ms, () => {
-        if (node.life !== life || !node.isUp) return;
-        if (node.pausedUntilMs > cluster.nowMs) after(node.pausedUntilMs - cluster.nowMs, then);
-        else then();
+        if (node.life !== startCount || !node.isUp) return;
+        if (node.pausedUntilMs > cluster.nowMs) after(node.pausedUntilMs - cluster.nowMs, callback);
+        else callback();
       });
     const batches = new GossipBatches<Machine, Update>({
       nowMs: () => cluster.nowMs,
       after,
       send: (to, updates) => this.send(node, to, updates),
     });
-    gossiper.outgoing = { life, batches };
+    gossipState.outgoing = { startCount, batches };
     return batches;
   }
 
   /** Sends these updates as one message. Drops them if the connection ended while they were queued. */
   private send(from: Machine, to: Machine, updates: readonly Update[]): void {
-    const { carrier } = this;
-    if (!carrier.peersOf(from).includes(to)) return;
+    const { network } = this;
+    if (!network.peersOf(from).includes(to)) return;
     for (const [at, update] of updates.entries()) {
-      const parcel = { update, isBatched: at > 0 };
-      if (this.takenBy(update)[to.index] === undefined) carrier.carry(from, to, parcel);
-      else carrier.carriesInVain(parcel);
+      const payload = { update, isBatched: at > 0 };
+      if (this.acceptTimesOf(update)[to.index] === undefined) network.send(from, to, payload);
+      else network.countDuplicate(payload);
     }
   }
 
-  private takenBy(update: Update): number[] {
-    const taken = this.taken.get(update) ?? [];
-    this.taken.set(update, taken);
-    return taken;
+  private acceptTimesOf(update: Update): number[] {
+    const times = this.acceptTimes.get(update) ?? [];
+    this.acceptTimes.set(update, times);
+    return times;
   }
 
-  private takes(node: Machine, update: Update): void {
-    this.takenBy(update)[node.index] = this.carrier.cluster.nowMs;
-    const gossiper = this.gossiperOf(node);
-    gossiper.latest.push(update);
-    if (gossiper.isAdvertising) return;
-    gossiper.isAdvertising = true;
-    const passedMs = (this.carrier.cluster.nowMs + gossiper.phaseMs) % beatMs;
-    this.carrier.cluster.after(beatMs - passedMs, () => this.advertise(node, gossiper));
+  private markAccepted(node: Machine, update: Update): void {
+    this.acceptTimesOf(update)[node.index] = this.network.cluster.nowMs;
+    const gossipState = this.gossipStateOf(node);
+    gossipState.newUpdates.push(update);
+    if (gossipState.isAdvertising) return;
+    gossipState.isAdvertising = true;
+    const passedMs = (this.network.cluster.nowMs + gossipState.phaseMs) % heartbeatMs;
+    this.network.cluster.after(heartbeatMs - passedMs, () => this.advertise(node, gossipState));
   }
 
-  private gossiperOf(node: Machine): Gossiper {
-    let gossiper = this.gossipers[node.index];
-    if (gossiper === undefined) {
-      gossiper = {
+  private gossipStateOf(node: Machine): GossipState {
+    let gossipState = this.gossipStates[node.index];
+    if (gossipState === undefined) {
+      gossipState = {
         mesh: new Set(),
         phaseMs: phaseMs(node),
-        beats: -1,
-        draws: 0,
-        taken: [],
-        latest: [],
+        lastHeartbeat: -1,
+        drawCount: 0,
+        recentUpdates: [],
+        newUpdates: [],
         isAdvertising: false,
       };
-      this.gossipers[node.index] = gossiper;
+      this.gossipStates[node.index] = gossipState;
     }
-    return gossiper;
+    return gossipState;
   }
 
   /**
@@ -185,83 +186,94 @@ export class Relay {
    * others may add this node to their meshes.
    */
   private meshOf(node: Machine): readonly Machine[] {
-    const { cluster } = this.carrier;
+    const { cluster } = this.network;
     const scan = Math.floor(cluster.nowMs / scanIntervalMs);
     // Skip dead machines, which are the majority in a long run with replacements.
     if (scan !== this.lastScan)
-      for (const each of cluster.nodes) if (each.isUp || !each.isGone) this.fill(each);
+      for (const each of cluster.nodes) if (each.isUp || !each.isGone) this.refillMesh(each);
     this.lastScan = scan;
-    this.fill(node);
-    const peers = this.carrier.peersOf(node);
-    return [...this.gossiperOf(node).mesh].filter((each) => peers.includes(each));
+    this.refillMesh(node);
+    const peers = this.network.peersOf(node);
+    return [...this.gossipStateOf(node).mesh].filter((each) => peers.includes(each));
   }
 
   /** A node's gossip mesh, after removing the peers that are no longer connected. */
-  private pruned(node: Machine): ReadonlySet<Machine> {
-    const peers = this.carrier.peersOf(node);
-    const own = this.gossiperOf(node).mesh;
-    for (const each of own) if (!peers.includes(each)) own.delete(each);
-    return own;
+  private prunedMesh(node: Machine): ReadonlySet<Machine> {
+    const peers = this.network.peersOf(node);
+    const ownMesh = this.gossipStateOf(node).mesh;
+    for (const each of ownMesh) if (!peers.includes(each)) ownMesh.delete(each);
+    return ownMesh;
   }
 
   /** Adds peers to a node's gossip mesh if it has too few, at most once a second. */
-  private fill(node: Machine): void {
-    const gossiper = this.gossiperOf(node);
-    const beats = Math.floor((this.carrier.cluster.nowMs + gossiper.phaseMs) / beatMs);
-    if (beats === gossiper.beats) return;
-    gossiper.beats = beats;
-    if (this.pruned(node).size >= mesh.fewest) return;
-    const others = this.carrier.peersOf(node).filter((each) => !gossiper.mesh.has(each));
-    for (const other of this.draw(node, others, mesh.wanted - gossiper.mesh.size)) {
-      const theirs = this.gossiperOf(other).mesh;
-      if (theirs.size >= mesh.most) continue;
-      theirs.add(node);
-      gossiper.mesh.add(other);
+  private refillMesh(node: Machine): void {
+    const gossipState = this.gossipStateOf(node);
+    const heartbeat = Math.floor((this.network.cluster.nowMs + gossipState.phaseMs) / heartbeatMs);
+    if (heartbeat === gossipState.lastHeartbeat) return;
+    gossipState.lastHeartbeat = heartbeat;
+    if (this.prunedMesh(node).size >= meshSize.fewest) return;
+    const others = this.network.peersOf(node).filter((each) => !gossipState.mesh.has(each));
+    for (const other of this.pickRandomPeers(
+      node,
+      others,
+      meshSize.wanted - gossipState.mesh.size,
+    )) {
+      const peerMesh = this.gossipStateOf(other).mesh;
+      if (peerMesh.size >= meshSize.most) continue;
+      peerMesh.add(node);
+      gossipState.mesh.add(other);
     }
   }
 
   /**
    * Advertises the ids of recent updates to some peers outside the gossip mesh, and sends the updates that they lack.
    */
-  private advertise(node: Machine, gossiper: Gossiper): void {
-    const { carrier } = this;
-    gossiper.taken.unshift(gossiper.latest);
-    gossiper.taken.length = Math.min(rounds, gossiper.taken.length);
-    gossiper.latest = [];
-    const updates = gossiper.taken.flat();
-    gossiper.isAdvertising = updates.length > 0 && node.isUp;
-    if (!gossiper.isAdvertising) return;
-    carrier.cluster.after(beatMs, () => this.advertise(node, gossiper));
+  private advertise(node: Machine, gossipState: GossipState): void {
+    const { network } = this;
+    gossipState.recentUpdates.unshift(gossipState.newUpdates);
+    gossipState.recentUpdates.length = Math.min(advertiseRounds, gossipState.recentUpdates.length);
+    gossipState.newUpdates = [];
+    const updates = gossipState.recentUpdates.flat();
+    gossipState.isAdvertising = updates.length > 0 && node.isUp;
+    if (!gossipState.isAdvertising) return;
+    network.cluster.after(heartbeatMs, () => this.advertise(node, gossipState));
     const inMesh = this.meshOf(node);
-    const others = carrier.peersOf(node).filter((each) => !inMesh.includes(each));
+    const others = network.peersOf(node).filter((each) => !inMesh.includes(each));
     const count = Math.max(
       advertiseFanout.fewest,
       Math.floor(others.length * advertiseFanout.share),
     );
-    for (const to of this.draw(node, others, count)) {
-      carrier.countIds(updates.length);
-      const wanted = updates.filter((update) => this.takenBy(update)[to.index] === undefined);
+    for (const to of this.pickRandomPeers(node, others, count)) {
+      network.countIds(updates.length);
+      const wanted = updates.filter((update) => this.acceptTimesOf(update)[to.index] === undefined);
       if (wanted.length > 0) this.fetch(node, to, wanted);
     }
   }
 
   /** A missing update arrives after one round trip: the node's request, and a reply in one message. */
   private fetch(from: Machine, to: Machine, updates: readonly Update[]): void {
-    const { carrier } = this;
-    carrier.cluster.after(2 * carrier.travelMs(from, to), () => {
-      const lacking = updates.filter((each) => this.takenBy(each)[to.index] === undefined);
-      if (lacking.length === 0 || !carrier.peersOf(from).includes(to)) return;
-      carrier.countIds(lacking.length);
-      this.send(from, to, lacking);
+    const { network } = this;
+    network.cluster.after(2 * network.latencyMs(from, to), () => {
+      const missingUpdates = updates.filter(
+        (each) => this.acceptTimesOf(each)[to.index] === undefined,
+      );
+      if (missingUpdates.length === 0 || !network.peersOf(from).includes(to)) return;
+      network.countIds(missingUpdates.length);
+      this.send(from, to, missingUpdates);
     });
   }
 
-  private draw(node: Machine, from: readonly Machine[], count: number): readonly Machine[] {
+  private pickRandomPeers(
+    node: Machine,
+    from: readonly Machine[],
+    count: number,
+  ): readonly Machine[] {
     if (from.length <= count) return from;
-    const gossiper = this.gossiperOf(node);
-    gossiper.draws += 1;
+    const gossipState = this.gossipStateOf(node);
+    gossipState.drawCount += 1;
     const { cluster, index } = node;
-    const rank = (each: Machine): number => mixed(cluster.seed, index, each.index, gossiper.draws);
+    const rank = (each: Machine): number =>
+      mixed(cluster.seed, index, each.index, gossipState.drawCount);
     const ranks = from.map(rank);
     return Array.from({ length: count }, () => {
       const at = ranks.indexOf(Math.min(...ranks));
@@ -277,5 +289,5 @@ function sizeOf(update: Update): number {
 
 /** The offset of a node's one-second gossip timer, so that nodes do not all fire together. */
 function phaseMs(node: Machine): number {
-  return mixed(node.cluster.seed, node.index, 0, 31) % beatMs;
+  return mixed(node.cluster.seed, node.index, 0, 31) % heartbeatMs;
 }

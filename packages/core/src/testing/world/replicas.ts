@@ -40,7 +40,7 @@ import { must } from '../../result.ts';
 import type { ClusterOptions, Disk, Machine, Replicas } from '../contract/index.ts';
 import { DiskMemory, type Handover, ReplicaMemory, SharedMemory } from '../machine/index.ts';
 import { SharedReplica, Shelf } from '../shelf/index.ts';
-import { authorityName, memberIdIn } from './genesis.ts';
+import { authorityName, memberIdAt } from './genesis.ts';
 import { sharedRules } from './sharedRules.ts';
 
 /**
@@ -52,7 +52,7 @@ class SimAdmissions {
   private readonly network: NetworkId;
   private readonly nonce: string;
   private readonly pools: readonly Pool[];
-  private readonly all: Admissions;
+  private readonly admissions: Admissions;
   /** The proof of membership with which each member first starts. */
   private readonly proofs = new Map<MemberId, readonly MembershipEntry[]>();
 
@@ -60,7 +60,7 @@ class SimAdmissions {
     this.nonce = genesis.nonce;
     this.pools = genesis.pools;
     this.network = network;
-    this.all = new Admissions(genesis);
+    this.admissions = new Admissions(genesis);
   }
 
   /** A member's proof of membership. Empty for founders and non-members. */
@@ -77,40 +77,45 @@ class SimAdmissions {
     sponsor?: Machine,
     isOut: (member: MemberId) => boolean = () => false,
   ): void {
-    const member = memberIdIn(this.pools, index);
-    if (this.all.isAdmitted(member)) return;
+    const member = memberIdAt(this.pools, index);
+    if (this.admissions.isAdmitted(member)) return;
     if (index % 3 === 0 && sponsor === undefined) this.sign(authorityName, member, 'sponsor');
-    else this.sign(sponsor?.member ?? this.usualSponsor(index, isOut), member, 'member');
+    else this.sign(sponsor?.member ?? this.defaultSponsor(index, isOut), member, 'member');
     const proof = sponsor?.replica?.admissions.proofOf(sponsor.member);
     // The sponsor may have been promoted during the run.
-    for (const entry of proof ?? []) this.all.add(entry);
-    const own = this.all.proofOf(member) ?? [];
-    this.proofs.set(member, proof === undefined ? own : [...proof, ...own.slice(-1)]);
+    for (const entry of proof ?? []) this.admissions.add(entry);
+    const memberProof = this.admissions.proofOf(member) ?? [];
+    this.proofs.set(
+      member,
+      proof === undefined ? memberProof : [...proof, ...memberProof.slice(-1)],
+    );
   }
 
   /** The authority's entries that readmit the members that this one sponsored, and then revoke it. */
   revoke(member: MemberId): readonly MembershipEntry[] {
     const { network } = this;
     const authority = fakeSigner(authorityName);
-    const readmissions = this.all
+    const readmissions = this.admissions
       .signedBy(member)
       .flatMap(({ type, body }) =>
         type === 'admission' ? [signAdmission(authority, { ...body, sequence: 2 })] : [],
       );
     const entries = [...readmissions, signRevocation(authority, { network, member, sequence: 1 })];
-    for (const entry of entries) this.all.add(entry);
+    for (const entry of entries) this.admissions.add(entry);
     return entries;
   }
 
-  private usualSponsor(index: number, isOut: (member: MemberId) => boolean): MemberId {
-    const sponsor = memberIdIn(this.pools, index - (index % 3));
-    return this.all.mayAdmit(sponsor) && !isOut(sponsor) ? sponsor : memberIdIn(this.pools, 0);
+  private defaultSponsor(index: number, isUnavailable: (member: MemberId) => boolean): MemberId {
+    const sponsor = memberIdAt(this.pools, index - (index % 3));
+    return this.admissions.mayAdmit(sponsor) && !isUnavailable(sponsor)
+      ? sponsor
+      : memberIdAt(this.pools, 0);
   }
 
   private sign(writer: MemberId, member: MemberId, role: Role): void {
     const { network, nonce: salt } = this;
     const signer: Signer = fakeSigner(writer);
-    this.all.add(signAdmission(signer, { network, member, sequence: 1, role, salt }));
+    this.admissions.add(signAdmission(signer, { network, member, sequence: 1, role, salt }));
   }
 }
 
@@ -123,9 +128,9 @@ type ReplicaOptions = Pick<
 export class SimReplicas implements Replicas {
   private readonly network: NetworkId;
   private readonly roots: readonly RecordBody[];
-  private readonly trust: Genesis;
+  private readonly genesis: Genesis;
   private readonly check: EntryCheck;
-  private readonly make: ClusterOptions['replica'];
+  private readonly createReplica: ClusterOptions['replica'];
   private readonly encoding: Encoding;
   private readonly hasCheckpoints: boolean;
   /** The cache of shared replicas, with `areReplicasShared`. */
@@ -145,10 +150,10 @@ export class SimReplicas implements Replicas {
     this.hasCheckpoints = checkpoints !== undefined;
     this.network = networkIdOf(genesis);
     this.roots = genesisRecords(genesis);
-    this.trust = genesis;
+    this.genesis = genesis;
     this.admissions = new SimAdmissions(genesis, this.network);
     this.check = createEntryCheck(this.network, fakeVerify);
-    this.make = replica;
+    this.createReplica = replica;
     this.rules = sharedRules(this.network, fakeVerify);
     this.encoding = encoding ?? plainEncoding;
     if (areReplicasShared)
@@ -221,8 +226,8 @@ export class SimReplicas implements Replicas {
   }
 
   private ledger(): Ledger {
-    const { network, roots, trust } = this;
-    return createLedger({ network, roots, trust, verify: fakeVerify });
+    const { network, roots, genesis } = this;
+    return createLedger({ network, roots, trust: genesis, verify: fakeVerify });
   }
 
   empty(signer: Signer, storeId: string, checkpoint?: Uint8Array): Replica {
@@ -234,7 +239,7 @@ export class SimReplicas implements Replicas {
   private create(signer: Signer, storeId: string): Replica {
     const { network, check } = this;
     const parts = { network, storeId, verify: fakeVerify, ledger: this.ledger() };
-    if (this.make !== undefined) return this.make({ ...parts, signer });
+    if (this.createReplica !== undefined) return this.createReplica({ ...parts, signer });
     return createPlainReplica({ ...parts, member: signer.member, check, digest: fakeDigest });
   }
 }

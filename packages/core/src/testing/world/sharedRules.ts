@@ -12,32 +12,32 @@ type EstateRules = Rules<Estate, Change>;
 
 /** Returns a factory for the rules of each node. All rules from one factory share their caches. */
 export function sharedRules(network: NetworkId, verify: Verify): (signer: Signer) => EstateRules {
-  const applied = new Pairs<Estate, Change, Estate | undefined>();
-  const moved = new Pairs<Estate, GuardianSet, Estate>();
+  const applyCache = new PairCache<Estate, Change, Estate | undefined>();
+  const moveCache = new PairCache<Estate, GuardianSet, Estate>();
   const digests = new WeakMap<Estate, Map<string, string>>();
-  const signed = new WeakMap<Uint8Array, string>();
+  const signatureCache = new WeakMap<Uint8Array, string>();
   return (signer) => {
     const rules = estateRules(network, signer, verify);
     return {
       ...rules,
-      apply: (estate, change) => applied.get(estate, change, rules.apply),
-      move: (estate, to) => moved.get(estate, to, rules.move),
+      apply: (estate, change) => applyCache.get(estate, change, rules.apply),
+      move: (estate, to) => moveCache.get(estate, to, rules.move),
       digest(owner, epoch, cell) {
         if (cell.next !== undefined) return rules.digest(owner, epoch, cell);
-        const known = digests.get(cell.value) ?? new Map<string, string>();
-        digests.set(cell.value, known);
-        const name = nameOf(owner, epoch, cell);
-        const digest = known.get(name) ?? rules.digest(owner, epoch, cell);
-        known.set(name, digest);
+        const cellDigests = digests.get(cell.value) ?? new Map<string, string>();
+        digests.set(cell.value, cellDigests);
+        const name = cellKey(owner, epoch, cell);
+        const digest = cellDigests.get(name) ?? rules.digest(owner, epoch, cell);
+        cellDigests.set(name, digest);
         return digest;
       },
       sign(statement) {
         const signature = rules.sign(statement);
-        signed.set(signature, textOf(signer.member, statement));
+        signatureCache.set(signature, statementKey(signer.member, statement));
         return signature;
       },
       verify(member, statement, signature) {
-        const isKnown = signed.get(signature) === textOf(member, statement);
+        const isKnown = signatureCache.get(signature) === statementKey(member, statement);
         return isKnown || rules.verify(member, statement, signature);
       },
     };
@@ -45,30 +45,30 @@ export function sharedRules(network: NetworkId, verify: Verify): (signer: Signer
 }
 
 /** The cache key that distinguishes register states with the same estate. */
-function nameOf(owner: string, epoch: number, { version, mark }: Cell<Estate>): string {
+function cellKey(owner: string, epoch: number, { version, mark }: Cell<Estate>): string {
   return `${version} ${epoch} ${owner} ${mark}`;
 }
 
 /** The signer and the statement as one string, for the signature cache. */
-function textOf(
+function statementKey(
   member: string,
   { kind, owner, epoch, ballot, digest, guardian }: Statement,
 ): string {
   const { counter, proposer, bootNonce } = ballot;
-  const who = guardian === undefined ? '' : guardianKey(guardian);
-  return `${member} ${kind} ${epoch} ${counter} ${proposer} ${bootNonce} ${digest} ${owner} ${who}`;
+  const guardianText = guardian === undefined ? '' : guardianKey(guardian);
+  return `${member} ${kind} ${epoch} ${counter} ${proposer} ${bootNonce} ${digest} ${owner} ${guardianText}`;
 }
 
 /** A weak cache that is keyed by a pair of objects. */
-class Pairs<A extends object, B extends object, R> {
-  private readonly known = new WeakMap<A, WeakMap<B, { readonly answer: R }>>();
+class PairCache<A extends object, B extends object, R> {
+  private readonly cache = new WeakMap<A, WeakMap<B, { readonly answer: R }>>();
 
-  get(one: A, other: B, answerOf: (one: A, other: B) => R): R {
-    const row = this.known.get(one) ?? new WeakMap<B, { readonly answer: R }>();
-    this.known.set(one, row);
+  get(one: A, other: B, compute: (one: A, other: B) => R): R {
+    const row = this.cache.get(one) ?? new WeakMap<B, { readonly answer: R }>();
+    this.cache.set(one, row);
     let found = row.get(other);
     if (found === undefined) {
-      found = { answer: answerOf(one, other) };
+      found = { answer: compute(one, other) };
       row.set(other, found);
     }
     return found.answer;

@@ -4,10 +4,10 @@ import type { Machine, World } from '../contract/index.ts';
 import { codeOf } from './history.ts';
 
 /** The one-way trips that a connection needs: TCP, encryption and protocol negotiation. */
-const travelsToConnect = 6;
+const tripsToConnect = 6;
 
 /** The latencies of one cluster. */
-export class Travel {
+export class Latency {
   private readonly cluster: Pick<World, 'seed'>;
   private readonly linkMs: number | undefined;
 
@@ -19,20 +19,20 @@ export class Travel {
 
   /** The latency of the n-th message between a pair of machines. */
   messageMs(pair: number, n: number = 0): number {
-    const share = (mixed(this.cluster.seed, pair, n, 5) & 1023) / 512;
-    return this.linkMs === undefined ? 0.5 + share : this.linkMs * (0.95 + share / 20);
+    const jitter = (mixed(this.cluster.seed, pair, n, 5) & 1023) / 512;
+    return this.linkMs === undefined ? 0.5 + jitter : this.linkMs * (0.95 + jitter / 20);
   }
 
   /** The time to connect two machines. Without `linkMs`, it is random up to `maxMs`. */
-  dialMs(from: Machine, to: Machine, purpose: number, maxMs: number): number {
-    const share = this.draw(from, to, purpose);
-    return this.linkMs === undefined ? 1 + share * maxMs : this.linkMs * travelsToConnect + share;
+  dialMs(from: Machine, to: Machine, salt: number, maxMs: number): number {
+    const jitter = this.draw(from, to, salt);
+    return this.linkMs === undefined ? 1 + jitter * maxMs : this.linkMs * tripsToConnect + jitter;
   }
 
-  /** Uniform in [0, 1), and fixed for a pair of machines, a `purpose`, and one start of the first machine's agent. */
-  draw(one: Machine, other: Machine, purpose: number): number {
+  /** Uniform in [0, 1), and fixed for a pair of machines, a `salt`, and one start of the first machine's agent. */
+  draw(one: Machine, other: Machine, salt: number): number {
     const { seed } = this.cluster;
-    const bits = mixed(seed, one.index, other.index, purpose + codeOf(String(one.life)));
+    const bits = mixed(seed, one.index, other.index, salt + codeOf(String(one.life)));
     return bits / 0x1_0000_0000;
   }
 }

@@ -2,38 +2,38 @@
 import type { Machine } from '../contract/index.ts';
 
 /** The state of the network link from one machine to another, in that direction only. */
-export interface Wire {
+export interface LinkState {
   /** The number of messages sent in this direction. */
   sent: number;
   /** When the last message in this direction arrives, in virtual milliseconds. */
-  lastMs: number;
+  lastArrivalMs: number;
   /** The number of active cuts. Messages pass only while it is 0. */
   cuts: number;
 }
 
-const unused: Readonly<Wire> = { sent: 0, lastMs: 0, cuts: 0 };
+const defaultLinkState: Readonly<LinkState> = { sent: 0, lastArrivalMs: 0, cuts: 0 };
 
 /** The links between machines, stored sparsely: among thousands of nodes, each talks to a few dozen. */
-export class Wires {
+export class LinkTable {
   /** One side of a partition: no message passes between these machines and the others. */
-  side: ReadonlySet<Machine> | undefined;
+  partitionSide: ReadonlySet<Machine> | undefined;
   /** A dial is refused if any of these returns true. */
-  readonly refusals: Set<(from: Machine, to: Machine) => boolean> = new Set();
-  private readonly wires: Map<number, Wire>[] = [];
+  readonly dialFilters: Set<(from: Machine, to: Machine) => boolean> = new Set();
+  private readonly links: Map<number, LinkState>[] = [];
   private readonly peers: Machine[][] = [];
 
   /** The mutable state of one direction of a link. Creates it if necessary. */
-  from(from: Machine, to: Machine): Wire {
-    const wires = this.wires[from.index] ?? new Map<number, Wire>();
-    this.wires[from.index] = wires;
-    const wire = wires.get(to.index) ?? { ...unused };
-    wires.set(to.index, wire);
-    return wire;
+  getOrCreate(from: Machine, to: Machine): LinkState {
+    const links = this.links[from.index] ?? new Map<number, LinkState>();
+    this.links[from.index] = links;
+    const link = links.get(to.index) ?? { ...defaultLinkState };
+    links.set(to.index, link);
+    return link;
   }
 
   /** The read-only state of one direction of a link. */
-  of(from: Machine, to: Machine): Readonly<Wire> {
-    return this.wires[from.index]?.get(to.index) ?? unused;
+  get(from: Machine, to: Machine): Readonly<LinkState> {
+    return this.links[from.index]?.get(to.index) ?? defaultLinkState;
   }
 
   areLinked(one: Machine, other: Machine): boolean {
@@ -56,35 +56,37 @@ export class Wires {
   }
 
   isOpen(from: Machine, to: Machine): boolean {
-    return this.of(from, to).cuts === 0 && this.side?.has(from) === this.side?.has(to);
+    return (
+      this.get(from, to).cuts === 0 && this.partitionSide?.has(from) === this.partitionSide?.has(to)
+    );
   }
 
   /** True if a dial from `from` to `to` would open a new connection now. */
   mayDial(from: Machine, to: Machine): boolean {
     if (from.member === to.member || this.areLinked(from, to) || !from.isUp || !to.isUp)
       return false;
-    for (const isRefused of this.refusals) if (isRefused(from, to)) return false;
+    for (const isRefused of this.dialFilters) if (isRefused(from, to)) return false;
     return this.isOpen(from, to) && this.isOpen(to, from);
   }
 
   cut(from: Machine, to: Machine): void {
-    this.from(from, to).cuts += 1;
+    this.getOrCreate(from, to).cuts += 1;
   }
 
-  mend(from: Machine, to: Machine): void {
-    const wire = this.from(from, to);
-    wire.cuts = Math.max(0, wire.cuts - 1);
+  repair(from: Machine, to: Machine): void {
+    const link = this.getOrCreate(from, to);
+    link.cuts = Math.max(0, link.cuts - 1);
   }
 
-  mendAll(): void {
-    this.side = undefined;
-    this.refusals.clear();
-    for (const wires of this.wires) for (const wire of wires?.values() ?? []) wire.cuts = 0;
+  repairAll(): void {
+    this.partitionSide = undefined;
+    this.dialFilters.clear();
+    for (const links of this.links) for (const link of links?.values() ?? []) link.cuts = 0;
   }
 }
 
 /** A number for an ordered pair of machines, which seeds the pair's random latencies. */
-export function pairOf(from: Machine, to: Machine): number {
+export function pairId(from: Machine, to: Machine): number {
   return from.index * 512 + to.index;
 }
 
