@@ -7,7 +7,7 @@ import { signGiveUp } from '@hedgerow/core/entries';
 import type { Agent, AgentOptions } from '@hedgerow/node-agent';
 import { afterEach, expect, it, vi } from 'vitest';
 import { authorityKeyPath } from '../../packages/node-agent/src/agent/index.ts';
-import { joinAnew } from '../../packages/node-agent/src/agent/setup/joinAnew.ts';
+import { joinAsNewMember } from '../../packages/node-agent/src/agent/setup/joinAnew.ts';
 import { statusText } from '../../packages/node-agent/src/cli/text/statusText.ts';
 import { loadAuthorityKey, signerOf } from '../../packages/node-agent/src/identity/keys/index.ts';
 import { createCleanup } from '../support/cleanup.ts';
@@ -148,7 +148,7 @@ it('the pins of a forgotten host end when it joins again', async () => {
   const { hub, edge, optionsOf } = await site();
   await forget(hub, edge);
   const options = optionsOf('edge');
-  must(await joinAnew({ stateDir: options.stateDir, token: must(hub.createToken()) }));
+  must(await joinAsNewMember({ stateDir: options.stateDir, token: must(hub.createToken()) }));
   await start(cleanup, { ...options, bootId: randomUUID() });
   await until('the pins have ended', () => hub.status().pins === undefined);
 }, 60_000);

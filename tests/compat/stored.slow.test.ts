@@ -15,7 +15,10 @@ import {
 import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from 'vitest';
 import { decodeMessage } from '../../packages/core/src/nameLog/wire.ts';
 import { CheckedVotes } from '../../packages/node-agent/src/agent/runtime/checkedVotes.ts';
-import { openSet, storedGenesis } from '../../packages/node-agent/src/agent/runtime/storedSet.ts';
+import {
+  openReplicatedSet,
+  storedGenesis,
+} from '../../packages/node-agent/src/agent/runtime/storedSet.ts';
 import { readArchives } from '../../packages/node-agent/src/agent/setup/archivedNames.ts';
 import { loadConfig } from '../../packages/node-agent/src/cli/config/index.ts';
 import { silent } from '../../packages/node-agent/src/contract/log.ts';
@@ -169,7 +172,9 @@ describe.each(openable)('the stored state of release $release', (recording) => {
       const log = { ...silent, warn: vi.fn() };
       const votes = new CheckedVotes(verify, store, log);
       const node = { store, signer: signerOf(key), verify };
-      const { replica } = must(openSet(node, storedGenesis(genesis, network), votes, log));
+      const { replica } = must(
+        openReplicatedSet(node, storedGenesis(genesis, network), votes, log),
+      );
       expect(log.warn).not.toHaveBeenCalled();
       for (const [member, tunnelKey] of Object.entries(encrypted.tunnelKeys))
         expect(replica.members.get(member)).toMatchObject({ tunnelKey });

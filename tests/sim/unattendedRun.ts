@@ -8,7 +8,7 @@ import {
   type SimNode,
   tellForget,
 } from '@hedgerow/core/testing';
-import { observeEveryMs } from '../../packages/node-agent/src/agent/forgetting/unattended.ts';
+import { observationIntervalMs } from '../../packages/node-agent/src/agent/forgetting/unattended.ts';
 import { policyOf } from '../../packages/node-agent/src/testing/forgetAfter.ts';
 
 const minute = 60_000;
@@ -115,7 +115,7 @@ function forgetAfter(node: SimNode): void {
         throw new Error(`${node.name} forgets ${member}, which runs`);
       tellForget(node, member, false);
     }
-    cluster.after(observeEveryMs(afterMs), observe);
+    cluster.after(observationIntervalMs(afterMs), observe);
   };
   observe();
 }

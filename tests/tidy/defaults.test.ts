@@ -3,7 +3,7 @@ import { globSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { defaultTuning as tuning } from '@hedgerow/core/cluster';
 import { describe, expect, it } from 'vitest';
-import { observeEveryMs } from '../../packages/node-agent/src/agent/forgetting/unattended.ts';
+import { observationIntervalMs } from '../../packages/node-agent/src/agent/forgetting/unattended.ts';
 import { allOptions, defaultOf } from '../../packages/node-agent/src/cli/config/index.ts';
 import { type Command, program } from '../generators/commandsPage.ts';
 import { constant, figuresIn } from './constants.ts';
@@ -204,7 +204,7 @@ const phrases: readonly (readonly [string, Value])[] = [
   ['together forget at most #', constant('agent/forgetting/policy.ts mostPercent') / 100],
   ['allows one more, up to #', constant('agent/forgetting/policy.ts mostPercentReplaced') / 100],
   ['operator dials up to #', 2 * constant('agent/forgetting/unattended.ts mostDials')],
-  ['dials up to \\d+ hosts every #', observeEveryMs(tuning.reclaimMs)],
+  ['dials up to \\d+ hosts every #', observationIntervalMs(tuning.reclaimMs)],
   ['the join token, valid for #(?=. The manager)', flagDefault('kubernetes manage', '--ttl')],
   ["the command's `--timeout` \\(default #", flagDefault('leave', '--timeout')],
   ['keeps trying after `--timeout` \\(default #', flagDefault('forget', '--timeout')],

@@ -8,7 +8,10 @@ import { must } from '@hedgerow/core';
 import { parsePoolSpec } from '@hedgerow/core/pool';
 import { initCluster } from '@hedgerow/node-agent';
 import { build, stop } from 'esbuild';
-import { invitation, makeToken } from '../../../packages/node-agent/src/agent/operations/tokens.ts';
+import {
+  createInvitation,
+  makeToken,
+} from '../../../packages/node-agent/src/agent/operations/tokens.ts';
 import { openState } from '../../../packages/node-agent/src/store/index.ts';
 import type { Cleanup } from '../cleanup.ts';
 import { quickOptions } from '../embedded.ts';
@@ -42,7 +45,7 @@ export async function createPair(
   const { stateDir } = donor;
   must(initCluster({ stateDir, cluster: 'crash', pools: [must(parsePoolSpec(crashPool))] }));
   const state = must(openState(stateDir));
-  const token = must(makeToken(state, [address], invitation(state, {}, Date.now())));
+  const token = must(makeToken(state, [address], createInvitation(state, {}, Date.now())));
   state.store.close();
   const requester = { ...quickOptions(place, 'asker'), tuning: crashTuning };
   return {

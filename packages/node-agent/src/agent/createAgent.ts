@@ -11,30 +11,30 @@ import { endAddNotes, noBootId } from '../rundir/index.ts';
 import { openState, type State } from '../store/index.ts';
 import { nextTurn } from '../support/turns.ts';
 import { agentHandle } from './operations/handle.ts';
-import { assemble, placeOf } from './runtime/assemble.ts';
+import { assembleParts, runLocation } from './runtime/assemble.ts';
 import { checkNotLeft, stopReason } from './runtime/memberEnd.ts';
-import { createOutlet } from './runtime/outlet.ts';
+import { createEventBuffer } from './runtime/outlet.ts';
 import { checkStateKind } from './runtime/ownRanges.ts';
 import type { Parts } from './runtime/parts.ts';
 import { portSharingOf } from './runtime/portSharing.ts';
 import { endRouting } from './runtime/routing.ts';
 import type { Task, Tasks } from './runtime/tasks.ts';
 import { checkAgentOptions } from './setup/checkOptions.ts';
-import { loadStarts, type Start, startOf } from './setup/start.ts';
+import { buildStartInput, loadStarts, type StartInput } from './setup/start.ts';
 import { announceAddresses } from './tasks/announcing.ts';
 import { compareArchives } from './tasks/compareArchives.ts';
-import { keepContacts } from './tasks/contacts.ts';
+import { maintainContacts } from './tasks/contacts.ts';
 import { watchCopies } from './tasks/copies.ts';
 import { serveNames } from './tasks/dns.ts';
-import { followDrain } from './tasks/draining.ts';
-import { settleDurable } from './tasks/durable.ts';
-import { greet, runEffects } from './tasks/effects.ts';
+import { createDrainTask } from './tasks/draining.ts';
+import { createDurableTask } from './tasks/durable.ts';
+import { runEffects, startReducer } from './tasks/effects.ts';
 import { watchIsolation, watchUnreachable } from './tasks/forgetAfter.ts';
 import { endFormerPins } from './tasks/formerPins.ts';
 import { logAllocations } from './tasks/logAllocations.ts';
 import { watchNames } from './tasks/names.ts';
 import { createOwnerHints } from './tasks/ownerHints.ts';
-import { answerRequests, repeatKeys } from './tasks/peerMessages.ts';
+import { answerRequests, resendKeys } from './tasks/peerMessages.ts';
 import { keepPreviousAddresses } from './tasks/previousAddresses.ts';
 import { probeHoldDowns } from './tasks/probeHoldDowns.ts';
 import { reserveDiskSpace } from './tasks/reserveRoom.ts';
@@ -45,7 +45,7 @@ import { watchDuplicates } from './tasks/watchDuplicates.ts';
 import { watchHost } from './tasks/watchHost.ts';
 import { watchKernel } from './tasks/watchKernel.ts';
 import { watchLan } from './tasks/watchLan.ts';
-import { watchHeld, watchOrphans } from './tasks/watchMigrations.ts';
+import { watchHeldAddresses, watchOrphans } from './tasks/watchMigrations.ts';
 import { watchSlowness } from './tasks/watchSlowness.ts';
 
 /**
@@ -66,9 +66,9 @@ export async function createAgent(options: AgentOptions): Promise<Result<Agent>>
     return assembled;
   }
   const parts = assembled.value;
-  const able = checkNotLeft(parts);
-  if (!able.ok) await parts.routes?.remove();
-  const start = able.ok ? startOf(parts) : able;
+  const notLeftCheck = checkNotLeft(parts);
+  if (!notLeftCheck.ok) await parts.routes?.remove();
+  const start = notLeftCheck.ok ? buildStartInput(parts) : notLeftCheck;
   if (!start.ok) {
     await stopParts(parts, start.error.message);
     return start;
@@ -81,16 +81,16 @@ export async function createAgent(options: AgentOptions): Promise<Result<Agent>>
   await nextTurn();
   await portSharingOf(options).release?.();
   const listening = await parts.transport.start();
-  const found = listening.ok ? parts.runDirectory.found() : listening;
-  if (!found.ok) {
-    await stopParts(parts, found.error.message);
-    return found;
+  const existingBlocks = listening.ok ? parts.runDirectory.found() : listening;
+  if (!existingBlocks.ok) {
+    await stopParts(parts, existingBlocks.error.message);
+    return existingBlocks;
   }
-  const outlet = createOutlet(parts.events);
-  const stopTasks = startTasks(parts, start.value, found.value);
-  outlet.open();
+  const eventBuffer = createEventBuffer(parts.events);
+  const stopTasks = startTasks(parts, start.value, existingBlocks.value);
+  eventBuffer.open();
   return ok(
-    agentHandle(parts, outlet, async () => {
+    agentHandle(parts, eventBuffer, async () => {
       stopTasks();
       await stopParts(parts, stopReason(parts));
     }),
@@ -101,7 +101,7 @@ async function openParts(options: AgentOptions, state: State): Promise<Result<Pa
   const starts = loadStarts(state.store);
   if (!starts.ok) return starts;
   const kind = checkStateKind(options, state.store, starts.value.length > 0);
-  return kind.ok ? assemble(options, state, createTasks) : kind;
+  return kind.ok ? assembleParts(options, state, createTasks) : kind;
 }
 
 /** Creates the tasks that other code reads or calls. @internal */
@@ -109,46 +109,50 @@ export function createTasks(parts: Parts): Tasks {
   const kernel = watchKernel(parts);
   const statusPublisher = createStatusPublisher(parts);
   const lan = watchLan(parts, { kernel, telling: statusPublisher });
-  const announcing = announceAddresses(parts);
-  const callees = {
-    announcing,
+  const announcer = announceAddresses(parts);
+  const baseTasks = {
+    announcer,
     kernel,
     statusPublisher,
     copies: watchCopies(parts),
-    draining: followDrain(parts),
+    draining: createDrainTask(parts),
     hints: createOwnerHints(parts),
     lan,
     names: watchNames(parts),
     dns: serveNames(parts),
-    durable: settleDurable(parts),
+    durable: createDurableTask(parts),
     host: watchHost(parts, {
       onScan() {
         lan.refresh();
-        announcing.check();
+        announcer.check();
       },
-      onDuplicates: () => statusPublisher.soon(),
+      onDuplicates: () => statusPublisher.publishSoon(),
       endRouting: () => endRouting(parts),
     }),
     orphans: watchOrphans(parts),
   };
   return {
-    ...callees,
-    requests: answerRequests(parts, callees),
-    effects: runEffects(parts, callees),
-    contacts: keepContacts(parts),
-    duplicates: watchDuplicates(parts, callees),
-    migrationHolds: watchHeld(parts),
+    ...baseTasks,
+    requests: answerRequests(parts, baseTasks),
+    effects: runEffects(parts, baseTasks),
+    contacts: maintainContacts(parts),
+    duplicates: watchDuplicates(parts, baseTasks),
+    migrationHolds: watchHeldAddresses(parts),
     unreachable: watchUnreachable(parts),
     isolation: watchIsolation(parts),
   };
 }
 
 /** Starts every task but `kernel`, which runs for as long as the shell. Returns the function that stops them. */
-function startTasks(parts: Parts, start: Start, found: readonly BlockUsage[]): () => void {
+function startTasks(
+  parts: Parts,
+  start: StartInput,
+  existingBlocks: readonly BlockUsage[],
+): () => void {
   const { tasks } = parts;
   const boot = (): void => {
     tasks.hints.changed();
-    greet(parts, start, found);
+    startReducer(parts, start, existingBlocks);
     tasks.names.check();
   };
   const order: readonly Task[] = [
@@ -170,7 +174,7 @@ function startTasks(parts: Parts, start: Start, found: readonly BlockUsage[]): (
     tasks.draining,
     tasks.dns,
     tasks.host,
-    tasks.announcing,
+    tasks.announcer,
     tasks.migrationHolds,
     tasks.orphans,
     tasks.duplicates,
@@ -178,7 +182,7 @@ function startTasks(parts: Parts, start: Start, found: readonly BlockUsage[]): (
     tasks.isolation,
     probeHoldDowns(parts),
     endFormerPins(parts),
-    repeatKeys(parts),
+    resendKeys(parts),
     sweepProbes(parts),
     reserveDiskSpace(parts),
     compareArchives(parts),
@@ -186,7 +190,7 @@ function startTasks(parts: Parts, start: Start, found: readonly BlockUsage[]): (
   ];
   for (const task of order) task.start?.();
   // These tasks stop last, because the reducer's effects call them.
-  const last: readonly Task[] = [
+  const lastToStop: readonly Task[] = [
     tasks.statusPublisher,
     tasks.hints,
     tasks.names,
@@ -194,22 +198,23 @@ function startTasks(parts: Parts, start: Start, found: readonly BlockUsage[]): (
     tasks.lan,
   ];
   return () => {
-    for (const task of [...order.filter((each) => !last.includes(each)), ...last]) task.stop?.();
+    for (const task of [...order.filter((each) => !lastToStop.includes(each)), ...lastToStop])
+      task.stop?.();
   };
 }
 
 /** Stops all parts of the agent. From then on, plugins report `why` as the reason when no address is free. */
 async function stopParts(parts: Parts, why?: string): Promise<void> {
-  const { shell, transport, routes, runDirectory, lateStore, votes, state } = parts;
+  const { shell, transport, routes, runDirectory, deferredStore, votes, state } = parts;
   // Tell the guardians, so that they accept this member's next start without waiting for this one to time out.
   shell.dispatch({ type: 'stopping' });
   shell.stop();
   parts.tasks.kernel.stop?.();
   runDirectory.stop(why);
-  if (parts.bootId !== noBootId) endAddNotes(placeOf(parts));
+  if (parts.bootId !== noBootId) endAddNotes(runLocation(parts));
   await routes?.stop();
   await transport.stop();
-  lateStore.flush();
+  deferredStore.flush();
   votes.save();
   state.store.close();
 }

@@ -9,19 +9,19 @@ export type { Born } from './setup/born.ts';
 export { acceptRestart } from './setup/containerNode.ts';
 export {
   type Founded,
-  foundAside,
   foundingPath,
   initCluster,
+  initStagedCluster,
   initWithKey,
-  settleFounding,
+  resolveStagedCluster,
 } from './setup/initCluster.ts';
 export {
-  archive,
+  archiveMember,
+  findStoredMember,
   finishReplacing,
-  joinAnew,
+  joinAsNewMember,
+  liveContainerNames,
   liveHolders,
-  livingHere,
-  memberIn,
 } from './setup/joinAnew.ts';
 export { joinCluster } from './setup/joinCluster.ts';
-export { openLoss } from './setup/openLoss.ts';
+export { openLossHandler } from './setup/openLoss.ts';

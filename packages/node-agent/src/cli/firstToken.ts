@@ -1,7 +1,7 @@
 /** The token that `init` prints: made from the state on disk, because no agent runs yet. */
 import type { Result } from '@hedgerow/core';
 import type { Pool } from '@hedgerow/core/pool';
-import { invitation, makeToken } from '../agent/operations/tokens.ts';
+import { createInvitation, makeToken } from '../agent/operations/tokens.ts';
 import { tokenDialOf } from '../host/machine/told.ts';
 import { type TokenWish, tokenText } from '../identity/token/index.ts';
 import { openState } from '../store/index.ts';
@@ -25,7 +25,7 @@ export function firstToken(
   try {
     const hosts = nodeAddress.length > 0 ? nodeAddress : undefined;
     const dial = tokenDialOf({ advertise, listen }, pools, hosts);
-    const prepared = invitation(state.value, options, nowMs);
+    const prepared = createInvitation(state.value, options, nowMs);
     if (isDiscarded) return tokenText({ psk: store.identity.psk, dial, ...prepared });
     return makeToken(state.value, dial, prepared);
   } finally {

@@ -171,9 +171,9 @@ const waitMs = 600_000;
  * one. A forgotten member whose containers still run is not replaced, so that its agent starts and raises an alarm.
  */
 export async function joinAgain({ rejoin, state, run }: Config, io: Io): Promise<Result<unknown>> {
-  const { finishReplacing, joinAnew, memberIn } = await import('../agent/index.ts');
+  const { finishReplacing, joinAsNewMember, findStoredMember } = await import('../agent/index.ts');
   if (rejoin === undefined) return finishReplacing(state);
-  const there = memberIn({ stateDir: state, runDir: run, ends: ['forgotten'] });
+  const there = findStoredMember({ stateDir: state, runDir: run, replaceableEnds: ['forgotten'] });
   if (!there.ok) return there.error.code === 'in-use' ? ok(undefined) : there;
   if (there.value !== undefined) return ok(undefined);
   const { checkBeforeJoin } = await import('./earlierCluster.ts');
@@ -182,7 +182,7 @@ export async function joinAgain({ rejoin, state, run }: Config, io: Io): Promise
     isFile: true,
     join: async (token) => {
       const clear = checkBeforeJoin({ config: { run, state } }, token);
-      return clear.ok ? joinAnew({ stateDir: state, token }) : clear;
+      return clear.ok ? joinAsNewMember({ stateDir: state, token }) : clear;
     },
     onFirstRetry: (why) =>
       io.err(`Cannot join yet, retrying for ${waitMs / 60_000}m: ${inFlags(why)}`),
@@ -197,9 +197,9 @@ export function untilFree(running: Agent, { rejoin, run }: Config): Promise<'for
     let timer: NodeJS.Timeout | undefined;
     running.on('alarm', async ({ code }) => {
       if (code !== 'forgotten' || timer !== undefined) return;
-      const { livingHere } = await import('../agent/index.ts');
+      const { liveContainerNames } = await import('../agent/index.ts');
       timer ??= setInterval(() => {
-        if (livingHere({ runDir: run }).length > 0) return;
+        if (liveContainerNames({ runDir: run }).length > 0) return;
         clearInterval(timer);
         resolve('forgotten');
       }, containerCheckIntervalMs);

@@ -1,7 +1,7 @@
 /** Starts an embedded agent together with the servers that its options ask for. */
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { defaultRunDir } from '@hedgerow/core/claims';
-import { createOutlet } from '../agent/runtime/outlet.ts';
+import { createEventBuffer } from '../agent/runtime/outlet.ts';
 import type { ApiServer } from '../api/server.ts';
 import type { Agent, AgentOptions } from '../contract/agent.ts';
 import { mkdirDurably } from '../support/disk.ts';
@@ -30,7 +30,7 @@ export async function withServers(agent: Agent, options: AgentOptions): Promise<
   if (starts.length === 0) return ok(agent);
 
   // Buffer the agent's events while the servers start, so that the caller still gets them.
-  const events = createOutlet(agent);
+  const events = createEventBuffer(agent);
   const servers: ApiServer[] = [];
   let stopping: Promise<unknown> | undefined;
   async function stop(): Promise<void> {

@@ -2,7 +2,7 @@
 import { ok, type Result, refuse } from '@hedgerow/core';
 import type { PortSharing } from '../agent/runtime/portSharing.ts';
 import { initCluster } from '../agent/setup/initCluster.ts';
-import { joinForKey } from '../agent/setup/joinCluster.ts';
+import { joinWithKeyRequest } from '../agent/setup/joinCluster.ts';
 import type { IpamOptions } from '../contract/ipam.ts';
 import { newTokenAdvice } from '../identity/token/index.ts';
 import { nextTurn } from '../support/turns.ts';
@@ -53,7 +53,7 @@ export async function joinInvited(
   await nextTurn();
   const { preloadLibp2p } = await import('../transport/index.ts');
   await preloadLibp2p();
-  const joined = await joinForKey(
+  const joined = await joinWithKeyRequest(
     { stateDir, token, ...(signal && { signal }) },
     voucher && { voucher, store: (key) => storeAuthorityKey(stateDir, key) },
     peers,

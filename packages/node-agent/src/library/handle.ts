@@ -2,7 +2,7 @@
 import { checkOptions, type OptionKinds, ok, type Result, refuse } from '@hedgerow/core';
 import { exportKinds } from '../agent/operations/durableExport.ts';
 import { importKinds } from '../agent/operations/durableFiles.ts';
-import { checkExactly } from '../agent/operations/guard.ts';
+import { checkStrictOptions } from '../agent/operations/guard.ts';
 import type { Agent } from '../contract/agent.ts';
 import type {
   Ipam,
@@ -59,7 +59,7 @@ export function ipamHandle(agent: Agent, membership: Membership): Ipam {
   const poolNames = trackPools(agent);
 
   function check<T extends object>(options: T, expected: OptionKinds<T>): Result<T> {
-    return closing.signal.aborted ? closed() : checkExactly(options, expected);
+    return closing.signal.aborted ? closed() : checkStrictOptions(options, expected);
   }
 
   function close(): Promise<void> {
@@ -107,7 +107,7 @@ export function ipamHandle(agent: Agent, membership: Membership): Ipam {
 function addressMethods(
   agent: Agent,
   poolNames: () => readonly string[],
-  check: typeof checkExactly,
+  check: typeof checkStrictOptions,
 ): Pick<Ipam, 'allocate' | 'update' | 'lookup' | 'release' | 'list' | 'export' | 'import'> {
   const isRemoved = trackRemoval(agent);
 

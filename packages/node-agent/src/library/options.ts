@@ -2,7 +2,7 @@
 import { resolve } from 'node:path';
 import { type OptionKinds, ok, type Result, refuse } from '@hedgerow/core';
 import type { Pool } from '@hedgerow/core/pool';
-import { checkExactly } from '../agent/operations/guard.ts';
+import { checkStrictOptions } from '../agent/operations/guard.ts';
 import { checkAgentOptions, tuningNames } from '../agent/setup/checkOptions.ts';
 import type { AgentOptions } from '../contract/agent.ts';
 import type { IpamOptions } from '../contract/ipam.ts';
@@ -58,7 +58,7 @@ export function settingsOf(
       'bad-option',
       '`log` must be an object with the methods debug, info, warn and error, such as `console` or a pino logger.',
     );
-  const checked = checkExactly(options, { ...moreKinds, ...optionKinds });
+  const checked = checkStrictOptions(options, { ...moreKinds, ...optionKinds });
   if (!checked.ok) return checked;
   const {
     pools: specs = [],

@@ -2,8 +2,8 @@
 
 import { must, ok, type Result, refuse } from '@hedgerow/core';
 import { decodeGenesis } from '@hedgerow/core/membership';
-import { forLibrary } from '../agent/runtime/audience.ts';
-import { endOf } from '../agent/runtime/memberEnd.ts';
+import { withLibraryMarker } from '../agent/runtime/audience.ts';
+import { readMemberEnd } from '../agent/runtime/memberEnd.ts';
 import { isForRanges } from '../agent/runtime/ownRanges.ts';
 import type { Agent, AgentOptions } from '../contract/agent.ts';
 import { openState } from '../store/index.ts';
@@ -29,7 +29,7 @@ export async function startMember(
   const membership = loadMembership(options, invitation);
   if (!membership.ok) return membership;
   await nextTurn();
-  const started = await createAgent(forLibrary(options));
+  const started = await createAgent(withLibraryMarker(options));
   if (!started.ok) return started;
   started.value.on('failed', (error) => warnOfFailure(options, error));
   if (invitation !== undefined) detach(started.value.reconnect(invitation.token));
@@ -53,7 +53,7 @@ function loadMembership(
   const state = openState(stateDir);
   if (!state.ok) return state;
   const { genesis, network } = state.value.store.identity;
-  const end = endOf(state.value);
+  const end = readMemberEnd(state.value);
   state.value.store.close();
   if (!end.ok) return end;
   if (end.value !== undefined) return isForRanges(options) ? peerRemoved() : removed();

@@ -245,7 +245,7 @@ it('a member with durable addresses is never forgotten automatically', () => {
   const verdict = (durable: number) =>
     dueToForget(
       { gone: {}, forgotten: {} },
-      { status: { name: 'alder', peers: [{ ...peer, durable }] }, passedMs: 0, afterMs: 1 },
+      { status: { name: 'alder', peers: [{ ...peer, durable }] }, elapsedMs: 0, forgetAfterMs: 1 },
       () => 'off',
     );
   expect(verdict(0).forget).toHaveLength(1);

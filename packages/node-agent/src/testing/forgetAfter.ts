@@ -1,8 +1,12 @@
 /** `--forget-after` on simulated nodes: the agent's own policy orders `forget`, and a node without a quorum stops allocating. */
 import { hasConfirmedQuorum, isIsolated } from '@hedgerow/core/internal/recovery';
 import { type FaultEvent, type SimNode, tellForget } from '@hedgerow/core/testing';
-import { observeEveryMs, unattendedOrders, type Watch } from '../agent/forgetting/unattended.ts';
-import { isApart, silentFor } from '../agent/status/peers.ts';
+import {
+  type ForgetWatchState,
+  observationIntervalMs,
+  planUnattendedForgets,
+} from '../agent/forgetting/unattended.ts';
+import { isUnconnectedByDesign, msSinceContact } from '../agent/status/peers.ts';
 import type { PeerStatus } from '../contract/status.ts';
 
 /** Sets `--forget-after` on all present and future nodes, until the faults end. */
@@ -19,7 +23,7 @@ export const forgetAfter: FaultEvent = {
         observers[node.index] ??= observerOf(node as SimNode, afterMs);
         observers[node.index]?.();
       }
-      cluster.after(observeEveryMs(afterMs), observe);
+      cluster.after(observationIntervalMs(afterMs), observe);
     };
     observe();
     return `all nodes forget members that are unreachable for ${afterMs} ms`;
@@ -48,13 +52,13 @@ function observerOf(node: SimNode, afterMs: number): () => void {
   };
 }
 
-/** Returns a function that lists the members that the node must now forget. Call it every `observeEveryMs`. */
-export function policyOf(node: SimNode, afterMs: number): () => readonly string[] {
+/** Returns a function that lists the members that the node must now forget. Call it every `observationIntervalMs`. */
+export function policyOf(node: SimNode, forgetAfterMs: number): () => readonly string[] {
   const ordered = new Set<string>();
-  let watch: Watch = { gone: {}, forgotten: {} };
+  let watch: ForgetWatchState = { gone: {}, forgotten: {} };
   let [life, read] = [-1, 0];
   return () => {
-    const passedMs = life === node.life ? observeEveryMs(afterMs) : 0;
+    const passedMs = life === node.life ? observationIntervalMs(forgetAfterMs) : 0;
     if (passedMs === 0) {
       watch = { gone: {}, forgotten: watch.forgotten };
       ordered.clear();
@@ -64,7 +68,12 @@ export function policyOf(node: SimNode, afterMs: number): () => readonly string[
       .filter(({ member, outcome }) => ordered.delete(member) && outcome === 'refused')
       .map(({ member }) => member);
     [life, read] = [node.life, node.forgotten.length];
-    const orders = unattendedOrders(watch, { peers: peersOf(node), passedMs, afterMs, refused });
+    const orders = planUnattendedForgets(watch, {
+      peers: peersOf(node),
+      elapsedMs: passedMs,
+      forgetAfterMs,
+      refused,
+    });
     watch = orders.watch;
     for (const member of orders.dial)
       node.cluster.links.send(node, member, { type: 'syncHash', hash: node.replica?.mark() ?? '' });
@@ -77,13 +86,13 @@ export function policyOf(node: SimNode, afterMs: number): () => readonly string[
 /** The fields of `status` that the policy reads. */
 function peersOf({ state, replica, cluster, clock, member: self }: SimNode): readonly PeerStatus[] {
   const env = { nowMs: clock.localMs(cluster.nowMs) };
-  const parts = { shell: { state }, env } as Parameters<typeof isApart>[0];
+  const parts = { shell: { state }, env } as Parameters<typeof isUnconnectedByDesign>[0];
   const others = [...(replica?.present.keys() ?? [])].filter((member) => member !== self);
   return others.map((member) => {
     const connected = state?.peers.get(member)?.connected === true;
-    const apart = !connected && isApart(parts, member);
+    const apart = !connected && isUnconnectedByDesign(parts, member);
     const revoked = !replica?.admissions.isAdmitted(member);
-    const lastHeardMs = silentFor(parts, member);
+    const lastHeardMs = msSinceContact(parts, member);
     return { member, name: member, connected, apart, revoked, lastHeardMs } as PeerStatus;
   });
 }

@@ -8,12 +8,12 @@ import type { Log } from '../../contract/log.ts';
 import type { Transport } from '../../transport/index.ts';
 
 /** How long a peer with another checkpoint has to prove its membership. Milliseconds. */
-const proofMs = 5_000;
+const proofTimeoutMs = 5_000;
 /**
  * A guest that was connected for longer than this must reconnect once it is a member, because the transport has refused
  * its gossip and notices meanwhile.
  */
-const briefMs = 2_000;
+const reconnectThresholdMs = 2_000;
 
 /**
  * Tracks guests: peers that this node does not know as members, and that may stay connected to exchange a checkpoint. A
@@ -24,7 +24,7 @@ export class Guests {
   readonly #env: Pick<Env, 'replica' | 'nowMs'>;
   readonly #state: Pick<NodeState, 'checkpoints'>;
   /** Connected non-members whose `hello` named another checkpoint, and when. */
-  readonly #sinceMs = new Map<MemberId, number>();
+  readonly #guestSinceMs = new Map<MemberId, number>();
 
   constructor(env: Pick<Env, 'replica' | 'nowMs'>, state: Pick<NodeState, 'checkpoints'>) {
     this.#env = env;
@@ -35,9 +35,9 @@ export class Guests {
     const { replica, nowMs } = this.#env;
     if (replica.admissions.isAdmitted(peer) || replica.admissions.isRevoked(peer)) return false;
     if (isRetired(replica, peer)) return true;
-    const sinceMs = this.#sinceMs.get(peer);
+    const sinceMs = this.#guestSinceMs.get(peer);
     if (sinceMs === undefined) return false;
-    return nowMs - sinceMs < proofMs || this.#state.checkpoints?.reports.has(peer) === true;
+    return nowMs - sinceMs < proofTimeoutMs || this.#state.checkpoints?.reports.has(peer) === true;
   }
 
   /** Call it for every message. A non-member becomes a guest when its `hello` names another checkpoint. */
@@ -46,19 +46,23 @@ export class Guests {
     const { replica, nowMs } = this.#env;
     if (message.checkpoint === replica.checkpoint?.id || replica.admissions.isAdmitted(from))
       return;
-    if (!this.#sinceMs.has(from)) this.#sinceMs.set(from, nowMs);
+    if (!this.#guestSinceMs.has(from)) this.#guestSinceMs.set(from, nowMs);
   }
 
   disconnected(peer: MemberId): void {
-    this.#sinceMs.delete(peer);
+    this.#guestSinceMs.delete(peer);
   }
 
   /** Removes the guests that a new checkpoint has made members, and returns those that must reconnect. */
   takeAdmitted(): readonly MemberId[] {
     const { replica, nowMs } = this.#env;
-    const admitted = [...this.#sinceMs].filter(([peer]) => replica.admissions.isAdmitted(peer));
-    for (const [peer] of admitted) this.#sinceMs.delete(peer);
-    return admitted.flatMap(([peer, sinceMs]) => (nowMs - sinceMs > briefMs ? [peer] : []));
+    const admitted = [...this.#guestSinceMs].filter(([peer]) =>
+      replica.admissions.isAdmitted(peer),
+    );
+    for (const [peer] of admitted) this.#guestSinceMs.delete(peer);
+    return admitted.flatMap(([peer, sinceMs]) =>
+      nowMs - sinceMs > reconnectThresholdMs ? [peer] : [],
+    );
   }
 }
 
@@ -66,7 +70,7 @@ export class Guests {
  * Returns a function that tells whether a member is still below its publishing limit. The caller ignores the updates of
  * a member that is not. The function logs each such member once.
  */
-export function createAllowance(
+export function createPublishLimitCheck(
   { replica }: { readonly replica: Pick<Env['replica'], 'published'> },
   log: Pick<Log, 'warn'>,
 ): (member: MemberId) => boolean {

@@ -1,12 +1,12 @@
 import type { Volume } from '@hedgerow/core/replica';
 import { expect, it, vi } from 'vitest';
-import { createAllowance } from './access.ts';
+import { createPublishLimitCheck } from './access.ts';
 
 it('a member may publish until it reaches the entry or byte limit, and the agent then warns once', () => {
   const volumes = new Map<string, Volume>();
   const published = (member: string): Volume => volumes.get(member) ?? { entries: 0, bytes: 0 };
   const warn = vi.fn();
-  const mayPublish = createAllowance({ replica: { published } }, { warn });
+  const mayPublish = createPublishLimitCheck({ replica: { published } }, { warn });
   volumes.set('busy', { entries: 200_000, bytes: 200_000_000 });
   expect(['new', 'busy'].map(mayPublish)).toEqual([true, true]);
   volumes.set('many', { entries: 262_144, bytes: 1 });

@@ -3,7 +3,7 @@ import { Admissions } from '@hedgerow/core/membership';
 import { expect, it } from 'vitest';
 import { createKey, signerOf } from '../../identity/keys/index.ts';
 import { invite, signBearing } from '../../identity/token/index.ts';
-import { answerJoin, type Entrance } from './answerJoin.ts';
+import { answerJoin, type JoinContext } from './answerJoin.ts';
 
 const network = `sha256:${'0'.repeat(64)}`;
 const nowMs = 1_000_000_000;
@@ -27,7 +27,7 @@ function afterJoins(count: number): string {
     env: { replica: { admissions, members: new Map() } },
     shell: { dispatch: () => {} },
     log: { info: () => {} },
-  } as unknown as Entrance;
+  } as unknown as JoinContext;
   const proof = signBearing(signerOf(bearer), newcomer.member);
   const answer = answerJoin(entrance, newcomer.member, { network, invitation, proof }, '', nowMs);
   return answer.kind === 'refused' ? answer.message : answer.kind;

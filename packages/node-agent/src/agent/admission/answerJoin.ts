@@ -25,7 +25,7 @@ import type { JoinAnswer, JoinQuestion } from '../../transport/index.ts';
 import { checkJoinerLevel } from './levels.ts';
 
 /** The parts of a running agent that answering a join needs. */
-export interface Entrance {
+export interface JoinContext {
   readonly options: { readonly stateDir: string };
   readonly state: State;
   readonly env: Env;
@@ -41,52 +41,55 @@ export interface Entrance {
 const maxJoinsPerToken = 1024;
 
 /** A refusal names at most this many members. */
-const maxNamed = 8;
+const maxNamedMembers = 8;
 
 /** A joining node is redirected to at most this many addresses of sponsors. */
 const maxRedirectAddresses = 32;
 
-/** Admits, redirects or refuses `peer`. `seenAt` is the IP address that it connected from. */
+/** Admits, redirects or refuses `peer`. `remoteAddress` is the IP address that it connected from. */
 export function answerJoin(
-  entrance: Entrance,
+  context: JoinContext,
   peer: MemberId,
   question: JoinQuestion,
-  seenAt: string,
+  remoteAddress: string,
   nowMs: number = Date.now(),
 ): JoinAnswer {
-  const { network } = entrance.state.store.identity;
-  const { admissions } = entrance.env.replica;
+  const { network } = context.state.store.identity;
+  const { admissions } = context.env.replica;
   if (question.network !== network) return { kind: 'other-network', network };
-  const known = admissions.proofOf(peer);
+  const existingProof = admissions.proofOf(peer);
   const { invitation: signed, proof, level = 0, voucher } = question;
-  const hasRevisions = (entrance.sharedNames?.table.revision ?? 0) > 0;
-  const able = checkJoinerLevel(entrance.env, level, hasRevisions);
+  const hasRevisions = (context.sharedNames?.table.revision ?? 0) > 0;
+  const levelCheck = checkJoinerLevel(context.env, level, hasRevisions);
   // A known member needs no token, unless it asks for the authority key with a voucher.
-  if (known !== undefined && voucher === undefined) {
-    return able.ok || signed === undefined ? welcome(entrance, known) : refused(able.error);
+  if (existingProof !== undefined && voucher === undefined) {
+    return levelCheck.ok || signed === undefined
+      ? welcome(context, existingProof)
+      : refusalAnswer(levelCheck.error);
   }
-  if (signed === undefined || admissions.isRevoked(peer) || isRetired(entrance.env.replica, peer)) {
-    return { kind: 'refused', code: 'not-admitted', message: whyNot(entrance, peer) };
+  if (signed === undefined || admissions.isRevoked(peer) || isRetired(context.env.replica, peer)) {
+    return { kind: 'refused', code: 'not-admitted', message: explainNonMember(context, peer) };
   }
-  const shown = { member: peer, signed, proof };
-  const validated = validateInvitation(shown, { network, nowMs, admissions, verify });
-  if (!validated.ok) return refused(validated.error);
-  if (!able.ok) return refused(able.error);
+  const credentials = { member: peer, signed, proof };
+  const validated = validateInvitation(credentials, { network, nowMs, admissions, verify });
+  if (!validated.ok) return refusalAnswer(validated.error);
+  if (!levelCheck.ok) return refusalAnswer(levelCheck.error);
   const invitation = validated.value;
-  const { counter = entrance.state.key.member } = invitation.uses ?? {};
-  const mayAdmit = admissions.mayAdmit(entrance.state.key.member, invitation.role);
-  if (counter !== entrance.state.key.member || !mayAdmit) return elsewhere(entrance, invitation);
-  const redeemed = voucher ? redeem(entrance, invitation, voucher) : ok({});
-  if (!redeemed.ok) return refused(redeemed.error);
-  const used = use(entrance, peer, signed, invitation);
-  if (!used.ok) return refused(used.error);
-  const admitted = known ?? admit(entrance, peer, invitation, seenAt);
-  return { ...welcome(entrance, admitted), ...redeemed.value };
+  const { counter = context.state.key.member } = invitation.uses ?? {};
+  const mayAdmit = admissions.mayAdmit(context.state.key.member, invitation.role);
+  if (counter !== context.state.key.member || !mayAdmit)
+    return redirectToSponsors(context, invitation);
+  const redeemed = voucher ? redeemVoucher(context, invitation, voucher) : ok({});
+  if (!redeemed.ok) return refusalAnswer(redeemed.error);
+  const used = recordTokenUse(context, peer, signed, invitation);
+  if (!used.ok) return refusalAnswer(used.error);
+  const admitted = existingProof ?? admit(context, peer, invitation, remoteAddress);
+  return { ...welcome(context, admitted), ...redeemed.value };
 }
 
 /** Returns the seed of the authority key that created the voucher, if this node stores that key. Code: `token-issuer`. */
-function redeem(
-  { options }: Entrance,
+function redeemVoucher(
+  { options }: JoinContext,
   { id }: Invitation,
   voucher: Uint8Array,
 ): Result<{ readonly authority: Uint8Array }> {
@@ -99,35 +102,35 @@ function redeem(
 }
 
 /** Stores that this member has used the token. Codes: `token-revoked`, `token-used`, and those of the store. */
-function use(
-  { state }: Entrance,
+function recordTokenUse(
+  { state }: JoinContext,
   member: MemberId,
   signed: Uint8Array,
   { id, uses }: Invitation,
 ): Result<void> {
   const tokens = state.store.tokens();
   if (!tokens.ok) return tokens;
-  const known = tokens.value.find((token) => token.id === id);
-  if (known?.isRevoked === true) return revoked(id);
-  const members = known?.members ?? [];
+  const storedToken = tokens.value.find((token) => token.id === id);
+  if (storedToken?.isRevoked === true) return revoked(id);
+  const members = storedToken?.members ?? [];
   const { max } = uses ?? { max: maxJoinsPerToken };
   if (members.includes(member) || members.length < max) {
     return state.store.noteToken({ id, invitation: signed }, member);
   }
-  const who = members.length > maxNamed ? 'as many' : members.join(', ');
+  const memberList = members.length > maxNamedMembers ? 'as many' : members.join(', ');
   return refuse(
     'token-used',
-    `The token was valid for ${max} ${max === 1 ? 'member' : 'members'}, and ${who} joined with it. Create a new one on a founder or a ` +
+    `The token was valid for ${max} ${max === 1 ? 'member' : 'members'}, and ${memberList} joined with it. Create a new one on a founder or a ` +
       'sponsor with: hedgerow token create',
   );
 }
 
 /** Signs and publishes the admission. Returns the new member's proof of membership. */
 function admit(
-  { state, env, shell, log }: Entrance,
+  { state, env, shell, log }: JoinContext,
   member: MemberId,
   { id, network, role }: Invitation,
-  seenAt: string,
+  remoteAddress: string,
 ): readonly MembershipEntry[] {
   const signer = signerOf(state.key);
   const admission = signAdmission(signer, {
@@ -136,39 +139,39 @@ function admit(
     sequence: 1,
     role,
     salt: randomBytes(16).toString('hex'),
-    ...(isIP(seenAt) === 0 ? {} : { nodeAddresses: [seenAt] }),
+    ...(isIP(remoteAddress) === 0 ? {} : { nodeAddresses: [remoteAddress] }),
   });
   shell.dispatch({ type: 'membership', entries: [admission] });
   log.info({ member, role, token: id }, 'admitted a new member');
   return [...(env.replica.admissions.proofOf(signer.member) ?? []), admission];
 }
 
-function welcome({ state }: Entrance, proof: readonly MembershipEntry[]): JoinAnswer {
+function welcome({ state }: JoinContext, proof: readonly MembershipEntry[]): JoinAnswer {
   const { genesis } = state.store.identity;
   return { kind: 'welcome', genesis, proof: proof.map((entry) => encodeEntry(entry)) };
 }
 
 /** Redirects the joining node to the members that may accept its invitation. */
-function elsewhere({ env }: Entrance, { role, uses }: Invitation): JoinAnswer {
+function redirectToSponsors({ env }: JoinContext, { role, uses }: Invitation): JoinAnswer {
   const { members, admissions, registers } = env.replica;
-  const able = [...members.values()].filter(
+  const sponsors = [...members.values()].filter(
     ({ member }) =>
       admissions.mayAdmit(member, role) &&
       !registers.isGone(member) &&
       (uses === undefined || uses.counter === member),
   );
-  const dial = able.flatMap(({ member, dial: places }) =>
-    places.map((place) => withMember(place, member)),
+  const dial = sponsors.flatMap(({ member, dial: addresses }) =>
+    addresses.map((address) => withMember(address, member)),
   );
   return { kind: 'elsewhere', dial: dial.slice(0, maxRedirectAddresses) };
 }
 
-function refused({ code, message }: Refusal): JoinAnswer {
+function refusalAnswer({ code, message }: Refusal): JoinAnswer {
   return { kind: 'refused', code, message };
 }
 
 /** The message that tells `peer` why it is not a member. */
-export function whyNot({ env }: Pick<Entrance, 'env'>, peer: MemberId): string {
+export function explainNonMember({ env }: Pick<JoinContext, 'env'>, peer: MemberId): string {
   const isRevoked = env.replica.admissions.isRevoked(peer);
   if (!isRevoked && isRetired(env.replica, peer)) {
     return (

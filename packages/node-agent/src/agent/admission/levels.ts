@@ -9,13 +9,13 @@ import { checkpointLevel, encryptionLevel, nameValueLevel } from '@hedgerow/core
 import { listed, shortId } from '../../support/text.ts';
 
 /** What a running agent knows about the other members. */
-interface Known {
+interface LevelContext {
   readonly env: Pick<Env, 'replica'>;
   readonly shell: { readonly state: Pick<NodeState, 'member' | 'peers'> };
 }
 
 /** Other members that have not announced the required feature level. */
-export interface Outdated {
+export interface OutdatedMembers {
   /**
    * The outdated members that are connected. They certainly need an upgrade, because a running agent announces its
    * feature level as soon as it has read its register.
@@ -26,11 +26,11 @@ export interface Outdated {
 }
 
 /** A refusal names at most this many members in each list. */
-const maxNamed = 20;
+const maxNamedMembers = 20;
 
 /** The members other than `self` below `level`, including those that were admitted and never started. */
-export function membersBelow(
-  { replica }: Known['env'],
+export function membersBelowLevel(
+  { replica }: LevelContext['env'],
   self: MemberId,
   level: number,
 ): readonly MemberId[] {
@@ -41,34 +41,37 @@ export function membersBelow(
 }
 
 /** The members below `level`, divided by whether they are connected. */
-export function outdatedMembers({ env, shell }: Known, level: number): Outdated {
+export function outdatedMembers({ env, shell }: LevelContext, level: number): OutdatedMembers {
   const { member: self, peers } = shell.state;
-  const below = membersBelow(env, self, level);
+  const outdated = membersBelowLevel(env, self, level);
   const isConnected = (member: MemberId): boolean => peers.get(member)?.connected === true;
-  return { old: below.filter(isConnected), unknown: below.filter((each) => !isConnected(each)) };
+  return {
+    old: outdated.filter(isConnected),
+    unknown: outdated.filter((each) => !isConnected(each)),
+  };
 }
 
 /**
  * Refuses a change that needs `level` while a member may be below it. `change` begins a sentence. Codes: `too-old`, or
  * `version-unknown` if none of those members is connected.
  */
-export function checkLevel(known: Known, level: number, change: string): Result<void> {
-  const { members, levels } = known.env.replica;
+export function checkLevel(context: LevelContext, level: number, change: string): Result<void> {
+  const { members, levels } = context.env.replica;
   // Skip the check if the replicated set already needs this level. Every member that can read the set then has the
   // level, whether or not it has announced that.
   if (level <= (levels?.needed ?? 0)) return ok(undefined);
-  const { old, unknown } = outdatedMembers(known, level);
+  const { old, unknown } = outdatedMembers(context, level);
   if (old.length + unknown.length === 0) return ok(undefined);
-  const namesOf = (list: readonly MemberId[]): string => {
+  const formatNames = (list: readonly MemberId[]): string => {
     const names = list.map((member) => members.get(member)?.name || shortId(member)).sort();
-    return listed(names, maxNamed);
+    return listed(names, maxNamedMembers);
   };
   const sentences = [
     `${change} needs this version of Hedgerow on every host: an older agent would stop following the cluster.`,
     old.length > 0 &&
-      `Too old: ${namesOf(old)}. Upgrade the agent there, and wait until it is ready.`,
+      `Too old: ${formatNames(old)}. Upgrade the agent there, and wait until it is ready.`,
     unknown.length > 0 &&
-      `Unreachable, and not known to be upgraded: ${namesOf(unknown)}. Start or reconnect an upgraded agent there, ` +
+      `Unreachable, and not known to be upgraded: ${formatNames(unknown)}. Start or reconnect an upgraded agent there, ` +
         'or run "hedgerow forget" for a host that is permanently off, or "hedgerow member revoke" for one that never started.',
     'Then try again. Nothing was changed.',
   ];

@@ -62,28 +62,28 @@ it('a node accepts new pre-shared keys only from an operator, and rejects an old
     false,
     true,
   ]);
-  must(keys.change(false));
+  must(keys.rotate(false));
   expect(keys.keys).toHaveLength(2);
 });
 
 describe('a key rotation whose operator has since been revoked', () => {
   it('cannot end until another operator restarts it, because the revoked one knows the new key', () => {
     const [thief, honest] = [node(other), node()];
-    must(thief.keys.change(false));
+    must(thief.keys.rotate(false));
     meet(thief.keys, honest.keys);
     const [known] = honest.keys.keys;
     honest.revoked.add(other.member);
-    expect(honest.keys.change(true)).toMatchObject({ error: { code: 'key-change' } });
-    must(honest.keys.change(false));
+    expect(honest.keys.rotate(true)).toMatchObject({ error: { code: 'key-change' } });
+    must(honest.keys.rotate(false));
     // A member that was offline has only the key from before the rotation.
     expect(honest.keys.keys.slice(1)).toEqual([known, new Uint8Array(32)]);
-    must(honest.keys.change(true));
+    must(honest.keys.rotate(true));
     expect(honest.keys.keys).not.toContainEqual(known);
   });
 
   it('counts as known to a member that sends the same keys, despite the revoked signer', () => {
     const [thief, one, two] = [node(other), node(), node()];
-    must(thief.keys.change(false));
+    must(thief.keys.rotate(false));
     for (const { keys } of [one, two]) meet(thief.keys, keys);
     one.revoked.add(other.member);
     expect(one.keys.isKnownTo('two')).toBe(false);
@@ -93,13 +93,13 @@ describe('a key rotation whose operator has since been revoked', () => {
 
   it('is not adopted by a new member, whose own rotation still supersedes it', () => {
     const [thief, old, newcomer] = [node(other), node(), node()];
-    must(thief.keys.change(false));
-    must(thief.keys.change(true));
+    must(thief.keys.rotate(false));
+    must(thief.keys.rotate(true));
     meet(thief.keys, old.keys);
     for (const { revoked } of [old, newcomer]) revoked.add(other.member);
     meet(old.keys, newcomer.keys);
     expect(newcomer.keys.encodedRing).toBeUndefined();
-    must(newcomer.keys.change(false));
+    must(newcomer.keys.rotate(false));
     meet(newcomer.keys, old.keys);
     expect(old.keys.encodedRing).toEqual(newcomer.keys.encodedRing);
   });
@@ -110,7 +110,7 @@ describe('the pre-shared key in a token that an existing member receives', () =>
 
   it("is kept beside the member's keys until a peer confirms those, because the token may be older", () => {
     const [one, two] = [node(), node()];
-    must(one.keys.change(false));
+    must(one.keys.rotate(false));
     meet(one.keys, two.keys);
     const before = two.keys.keys;
     expect(must(renewKey(two.state, given))).toBe(true);
@@ -130,13 +130,13 @@ describe('the pre-shared key in a token that an existing member receives', () =>
 
 it('a node replies with its pre-shared keys only to a member that sends an earlier generation', () => {
   const [{ keys: first }, { keys: second }] = [node(), node(other)];
-  must(first.change(false));
+  must(first.rotate(false));
   meet(first, second);
   const open = second.encodedRing as Uint8Array;
-  expect(first.laterThan(open)).toBe(undefined);
-  must(first.change(true));
-  const ended = first.laterThan(open) as Uint8Array;
-  expect(second.laterThan(ended)).toBe(undefined);
+  expect(first.ringIfNewerThan(open)).toBe(undefined);
+  must(first.rotate(true));
+  const ended = first.ringIfNewerThan(open) as Uint8Array;
+  expect(second.ringIfNewerThan(ended)).toBe(undefined);
   second.receiveKeyRing(operator.member, ended);
   expect(second.keys).toHaveLength(1);
 });

@@ -1,15 +1,15 @@
 // The safeguards are tested through their caller, in integrations/controller/decide.test.ts.
 import { expect, test } from 'vitest';
-import { dueToForget, type Memory } from './policy.ts';
+import { dueToForget, type ForgetHistory } from './policy.ts';
 
 test('without an inventory of machines, a member is due to be forgotten once it was unreachable for the given time', () => {
   const peers = [
     { member: 'id-of-a', name: 'a', connected: false, lastHeardMs: null },
     { member: 'id-of-b', name: 'b', connected: true, lastHeardMs: 0 },
   ];
-  let memory: Memory = { gone: {}, forgotten: {} };
-  const dueAfter = (passedMs: number): readonly string[] => {
-    const seen = { status: { name: 'me', peers }, passedMs, afterMs: 60_000 };
+  let memory: ForgetHistory = { gone: {}, forgotten: {} };
+  const dueAfter = (elapsedMs: number): readonly string[] => {
+    const seen = { status: { name: 'me', peers }, elapsedMs, forgetAfterMs: 60_000 };
     const verdict = dueToForget(memory, seen, () => 'absent');
     memory = verdict.memory;
     return verdict.forget.map(({ name }) => name);

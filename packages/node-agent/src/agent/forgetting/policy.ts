@@ -12,10 +12,10 @@ import type { PeerStatus, Status } from '../../contract/status.ts';
  * The state that the caller stores between observations. It holds elapsed times and no timestamps, so a clock jump
  * cannot cause a member to be forgotten.
  */
-export interface Memory {
+export interface ForgetHistory {
   /**
    * For how many seconds each member has been unreachable while the caller reported its machine as `absent`. The key is
-   * the end of the member's id: see `keyOf`.
+   * the end of the member's id: see `historyKey`.
    */
   readonly gone: Readonly<Record<string, number>>;
   /** Members that were forgotten within the last hour, and how many seconds ago. */
@@ -24,19 +24,19 @@ export interface Memory {
 
 /**
  * What the caller knows about a member's machine. A `present` member is never forgotten, an `absent` one after
- * `afterMs`, and one that is `off` at once. The policy ignores an `untracked` member.
+ * `forgetAfterMs`, and one that is `off` at once. The policy ignores an `untracked` member.
  */
-type Evidence = 'present' | 'absent' | 'off' | 'untracked';
+type HostPresence = 'present' | 'absent' | 'off' | 'untracked';
 
 /** One observation of the cluster. */
 export interface Observation {
   readonly status: Pick<Status, 'name' | 'peers'>;
   /** The time since the caller's last observation, or 0 at the first. */
-  readonly passedMs: number;
+  readonly elapsedMs: number;
   /** How long a member must be absent and unreachable. */
-  readonly afterMs: number;
+  readonly forgetAfterMs: number;
   /** Members that joined within the last hour. Each raises the hourly limit by one, up to a quarter of the members. Default: 0. */
-  readonly joined?: number;
+  readonly recentJoinCount?: number;
   /**
    * True if other nodes apply this policy at the same time. Each node then forgets only a few members at once, and all
    * nodes choose the same members.
@@ -45,15 +45,15 @@ export interface Observation {
 }
 
 /** The policy's decision. Store `memory` before ordering `forget`, so that the hourly limit holds across a crash. */
-interface Verdict {
-  readonly memory: Memory;
+interface ForgetDecision {
+  readonly memory: ForgetHistory;
   readonly forget: readonly PeerStatus[];
   /** Messages that explain why the policy does not forget some members. */
   readonly problems: readonly string[];
 }
 
 /** A member counts as in contact for this long: three heartbeats at the default interval. */
-const silentMs = 180_000;
+const contactWindowMs = 180_000;
 export const hourSeconds = 3_600;
 /** The share of members that may be forgotten in an hour; at least one. */
 const maxHourlyPercent = 10;
@@ -66,22 +66,26 @@ const keyLength = 10;
 
 /** Chooses the members to forget now, longest absent first. A chosen member is returned again until it has departed. */
 export function dueToForget(
-  memory: Memory,
-  seen: Observation,
-  evidenceOf: (peer: PeerStatus) => Evidence,
-): Verdict {
-  const { peers, shared, memberCount } = uniquelyNamed(seen.status);
-  const tracked = peers.flatMap((peer) => assessMember(memory, seen, peer, evidenceOf(peer)));
-  const aged = Object.entries(memory.forgotten).map(
-    ([key, ago]) => [key, ago + seen.passedMs / 1000] as const,
+  history: ForgetHistory,
+  observation: Observation,
+  evidenceOf: (peer: PeerStatus) => HostPresence,
+): ForgetDecision {
+  const { peers, duplicateNames, memberCount } = uniquelyNamedPeers(observation.status);
+  const tracked = peers.flatMap((peer) =>
+    assessMember(history, observation, peer, evidenceOf(peer)),
   );
-  const forgotten = Object.fromEntries(aged.filter(([, ago]) => ago < hourSeconds));
-  const limit = forgetLimit(seen, memberCount, Object.keys(forgotten).length);
+  const forgottenAges = Object.entries(history.forgotten).map(
+    ([key, secondsAgo]) => [key, secondsAgo + observation.elapsedMs / 1000] as const,
+  );
+  const forgotten = Object.fromEntries(
+    forgottenAges.filter(([, secondsAgo]) => secondsAgo < hourSeconds),
+  );
+  const limit = forgetLimit(observation, memberCount, Object.keys(forgotten).length);
   const forget: PeerStatus[] = [];
   const due = tracked
     .filter(({ isDue, peer }) => isDue && !peer.durable)
     .sort((a, b) =>
-      seen.isConcurrent ? (a.key < b.key ? -1 : 1) : b.absentSeconds - a.absentSeconds,
+      observation.isConcurrent ? (a.key < b.key ? -1 : 1) : b.absentSeconds - a.absentSeconds,
     );
   for (const { peer, key } of due) {
     if (forgotten[key] === undefined && Object.keys(forgotten).length >= limit) continue;
@@ -96,7 +100,7 @@ export function dueToForget(
     forget,
     problems: [
       ...tracked.flatMap(durableProblem),
-      ...[...shared].map(
+      ...[...duplicateNames].map(
         (name) =>
           `two hosts are named ${name}: neither is forgotten automatically; run "hedgerow forget" with the id of the one that is off`,
       ),
@@ -111,41 +115,53 @@ function durableProblem({ isDue, peer: { name, durable } }: TrackedMember): read
   ];
 }
 
-/** Returns the limit on members forgotten within the last hour. `booked` is their number before this observation. */
-function forgetLimit(seen: Observation, memberCount: number, booked: number): number {
+/** Returns the limit on members forgotten within the last hour. `forgottenCount` is their number before this observation. */
+function forgetLimit(
+  observation: Observation,
+  memberCount: number,
+  forgottenCount: number,
+): number {
   const share = (percent: number): number => Math.max(1, Math.floor((memberCount * percent) / 100));
-  const hourly = Math.min(share(maxHourlyPercent) + (seen.joined ?? 0), share(maxPercentWithJoins));
-  return seen.isConcurrent ? Math.min(hourly, booked + share(concurrentPercent)) : hourly;
+  const hourlyLimit = Math.min(
+    share(maxHourlyPercent) + (observation.recentJoinCount ?? 0),
+    share(maxPercentWithJoins),
+  );
+  return observation.isConcurrent
+    ? Math.min(hourlyLimit, forgottenCount + share(concurrentPercent))
+    : hourlyLimit;
 }
 
 /** True if the member is connected, or was until a moment ago. */
-export function isInContact({ connected, lastHeardMs }: PeerStatus, afterMs: number): boolean {
-  return connected || (lastHeardMs !== null && lastHeardMs < graceMs(afterMs));
+export function isInContact(
+  { connected, lastHeardMs }: PeerStatus,
+  forgetAfterMs: number,
+): boolean {
+  return connected || (lastHeardMs !== null && lastHeardMs < contactGraceMs(forgetAfterMs));
 }
 
 /** How long after its last contact a member still counts as in contact. */
-export function graceMs(afterMs: number): number {
-  return Math.min(silentMs, afterMs);
+export function contactGraceMs(forgetAfterMs: number): number {
+  return Math.min(contactWindowMs, forgetAfterMs);
 }
 
 /** Returns the other members that have unique names, the names that several members share, and the member count. */
-export function uniquelyNamed(status: Observation['status']): {
+export function uniquelyNamedPeers(status: Observation['status']): {
   readonly peers: readonly PeerStatus[];
-  readonly shared: ReadonlySet<string>;
+  readonly duplicateNames: ReadonlySet<string>;
   readonly memberCount: number;
 } {
   const members = status.peers.filter(({ gone }) => gone !== true);
   const names = [status.name, ...members.map(({ name }) => name)];
-  const once = new Set<string>();
-  const shared = new Set<string>();
-  for (const name of names) (once.has(name) ? shared : once).add(name);
-  const peers = members.filter(({ name }) => name !== '' && !shared.has(name));
-  return { peers, shared, memberCount: names.length };
+  const seenNames = new Set<string>();
+  const duplicateNames = new Set<string>();
+  for (const name of names) (seenNames.has(name) ? duplicateNames : seenNames).add(name);
+  const peers = members.filter(({ name }) => name !== '' && !duplicateNames.has(name));
+  return { peers, duplicateNames, memberCount: names.length };
 }
 
 /** True if the member's evidence at the last observation was other than `untracked`. */
-export function wasTracked(memory: Memory, member: MemberId): boolean {
-  return memory.gone[keyOf(member)] !== undefined;
+export function wasTracked(history: ForgetHistory, member: MemberId): boolean {
+  return history.gone[historyKey(member)] !== undefined;
 }
 
 interface TrackedMember {
@@ -157,23 +173,23 @@ interface TrackedMember {
 }
 
 function assessMember(
-  memory: Memory,
-  { passedMs, afterMs }: Observation,
+  history: ForgetHistory,
+  { elapsedMs, forgetAfterMs }: Observation,
   peer: PeerStatus,
-  evidence: Evidence,
+  evidence: HostPresence,
 ): readonly TrackedMember[] {
   if (evidence === 'untracked') return [];
-  const key = keyOf(peer.member);
-  const isReachable = isInContact(peer, afterMs);
-  const before = memory.gone[key];
+  const key = historyKey(peer.member);
+  const isReachable = isInContact(peer, forgetAfterMs);
+  const before = history.gone[key];
   const isAbsent = evidence === 'absent' && before !== undefined && !isReachable;
-  const absentSeconds = isAbsent ? before + passedMs / 1000 : 0;
+  const absentSeconds = isAbsent ? before + elapsedMs / 1000 : 0;
   const isDue =
-    !isReachable && (evidence === 'off' || (isAbsent && absentSeconds * 1000 >= afterMs));
+    !isReachable && (evidence === 'off' || (isAbsent && absentSeconds * 1000 >= forgetAfterMs));
   return [{ peer, key, absentSeconds, isDue }];
 }
 
 /** A member's key in the memory. */
-export function keyOf(member: MemberId): string {
+export function historyKey(member: MemberId): string {
   return member.slice(-keyLength);
 }

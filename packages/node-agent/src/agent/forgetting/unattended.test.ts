@@ -1,6 +1,11 @@
 import { expect, test } from 'vitest';
 import type { PeerStatus } from '../../contract/status.ts';
-import { forgetInMs, observeEveryMs, unattendedOrders, type Watch } from './unattended.ts';
+import {
+  type ForgetWatchState,
+  forgetInMs,
+  observationIntervalMs,
+  planUnattendedForgets,
+} from './unattended.ts';
 
 const minute = 60_000;
 const hour = 60 * minute;
@@ -19,7 +24,7 @@ class Fleet {
   #nowMs = 0;
   #joins = 0;
   readonly #heardMs = new Map<string, number>();
-  readonly #watches: Watch[];
+  readonly #watches: ForgetWatchState[];
   #refused: string[] = [];
   readonly #options: { afterMs: number; direct: number };
 
@@ -42,17 +47,17 @@ class Fleet {
   }
 
   run(forMs: number): void {
-    const stepMs = observeEveryMs(this.#options.afterMs);
+    const stepMs = observationIntervalMs(this.#options.afterMs);
     for (let passed = 0; passed < forMs; passed += stepMs) this.#observe(stepMs);
   }
 
-  #observe(passedMs: number): void {
-    this.#nowMs += passedMs;
-    const { afterMs } = this.#options;
-    const seen = { peers: this.#peers(), passedMs, afterMs, refused: this.#refused };
+  #observe(elapsedMs: number): void {
+    this.#nowMs += elapsedMs;
+    const { afterMs: forgetAfterMs } = this.#options;
+    const seen = { peers: this.#peers(), elapsedMs, forgetAfterMs, refused: this.#refused };
     this.#refused = [];
     for (const [at, watch] of this.#watches.entries()) {
-      const orders = unattendedOrders(watch, seen);
+      const orders = planUnattendedForgets(watch, seen);
       this.#watches[at] = orders.watch;
       this.isCutOff = orders.isCutOff;
       this.mostDials = Math.max(this.mostDials, orders.dial.length);
@@ -182,7 +187,7 @@ test('a large cluster is dialed a few members at a time', () => {
 });
 
 test('the countdown ends when the member is ordered to be forgotten', () => {
-  const [afterMs, passedMs] = [hour, observeEveryMs(hour)];
+  const [forgetAfterMs, elapsedMs] = [hour, observationIntervalMs(hour)];
   const running = ['b', 'c'].map((member) => ({
     member,
     name: '',
@@ -190,18 +195,24 @@ test('the countdown ends when the member is ordered to be forgotten', () => {
     lastHeardMs: 0,
   }));
   const dead = (lastHeardMs: number) => ({ member: 'd', name: '', connected: false, lastHeardMs });
-  let watch: Watch = { gone: {}, forgotten: {} };
+  let watch: ForgetWatchState = { gone: {}, forgotten: {} };
   const predicted: number[] = [];
   let nowMs = 0;
-  for (; nowMs < 2 * hour; nowMs += passedMs) {
-    const orders = unattendedOrders(watch, { peers: [...running, dead(nowMs)], passedMs, afterMs });
+  for (; nowMs < 2 * hour; nowMs += elapsedMs) {
+    const orders = planUnattendedForgets(watch, {
+      peers: [...running, dead(nowMs)],
+      elapsedMs,
+      forgetAfterMs,
+    });
     watch = orders.watch;
     predicted.push(
-      nowMs + (forgetInMs(watch, dead(nowMs), { afterMs, passedMs: 0 }) ?? Number.NaN),
+      nowMs + (forgetInMs(watch, dead(nowMs), { forgetAfterMs, elapsedMs: 0 }) ?? Number.NaN),
     );
     if (orders.forget.length > 0) break;
   }
   expect([...new Set(predicted)]).toEqual([nowMs]);
   for (const other of [{ connected: true }, { revoked: true }, { apart: true, lastHeardMs: 0 }])
-    expect(forgetInMs(watch, { ...dead(nowMs), ...other }, { afterMs, passedMs })).toBeUndefined();
+    expect(
+      forgetInMs(watch, { ...dead(nowMs), ...other }, { forgetAfterMs, elapsedMs }),
+    ).toBeUndefined();
 });

@@ -7,17 +7,17 @@
 import type { MemberId } from '@hedgerow/core/crypto';
 import type { PeerStatus } from '../../contract/status.ts';
 import {
+  contactGraceMs,
   dueToForget,
-  graceMs,
+  type ForgetHistory,
+  historyKey,
   hourSeconds,
   isInContact,
-  keyOf,
-  type Memory,
   wasTracked,
 } from './policy.ts';
 
 /** What an agent keeps between observations. Only `forgotten` should outlive a restart: a stopped agent observes nothing. */
-export interface Watch extends Memory {
+export interface ForgetWatchState extends ForgetHistory {
   /** The members at the last observation; undefined before the first. */
   readonly members?: ReadonlySet<MemberId>;
   /** For each member that joined within the last hour, how many seconds ago. */
@@ -27,19 +27,19 @@ export interface Watch extends Memory {
 }
 
 /** One observation of this node's contact with the other members. */
-export interface Contacts {
+export interface ContactObservation {
   /** The other members, as the agent's status lists them. */
   readonly peers: readonly PeerStatus[];
   /** The time since the last observation, or 0 at the first. */
-  readonly passedMs: number;
-  readonly afterMs: number;
+  readonly elapsedMs: number;
+  readonly forgetAfterMs: number;
   /** Members whose `forget` was refused since the last observation. Their time as unreachable restarts from zero. */
   readonly refused?: readonly MemberId[];
 }
 
 /** What the agent must do after an observation. It must store `watch.forgotten` before it orders a `forget`. */
-export interface Orders {
-  readonly watch: Watch;
+export interface ForgetPlan {
+  readonly watch: ForgetWatchState;
   /** The members to forget. Each stays listed until it has departed or its `forget` is refused. */
   readonly forget: readonly MemberId[];
   /** Members without a direct connection. Dial them, so that the next observation shows contact with those that run. */
@@ -52,90 +52,107 @@ export interface Orders {
 const maxDials = 16;
 
 /** Returns the interval between checks for members to forget: an eighth of `--forget-after`, and at most 15 s. */
-export function observeEveryMs(afterMs: number): number {
-  return Math.min(15_000, afterMs / 8);
+export function observationIntervalMs(forgetAfterMs: number): number {
+  return Math.min(15_000, forgetAfterMs / 8);
 }
 
 /** The members to forget and to dial now. A revoked member is never due: it cannot connect, whether it runs or not. */
-export function unattendedOrders(before: Watch, seen: Contacts): Orders {
-  const { passedMs, afterMs } = seen;
-  const members = seen.peers.filter(({ gone }) => gone !== true);
-  const silent = members.filter((peer) => peer.revoked !== true && !isInContact(peer, afterMs));
-  const apart = silent.flatMap(({ member, apart }) => (apart ? [member] : [])).sort();
-  const inTurn = nextInTurn(apart, before.dialed, seen);
-  const memory = withOutcomes(before, members, seen.refused ?? []);
-  const missing = silent.filter(
-    ({ member, apart }) => !apart || wasTracked(memory, member) || inTurn.includes(member),
+export function planUnattendedForgets(
+  before: ForgetWatchState,
+  observation: ContactObservation,
+): ForgetPlan {
+  const { elapsedMs, forgetAfterMs } = observation;
+  const members = observation.peers.filter(({ gone }) => gone !== true);
+  const silent = members.filter(
+    (peer) => peer.revoked !== true && !isInContact(peer, forgetAfterMs),
   );
-  const secondsOf = (member: MemberId): number => memory.gone[keyOf(member)] ?? 0;
-  const isRecent = (member: MemberId): boolean => secondsOf(member) * 1000 < togetherMs(afterMs);
-  const lostTogether = missing.filter(({ member }) => isRecent(member)).length;
-  const isCutOff = lostTogether >= members.length + 1 - missing.length;
-  const joined = joinsOf(before, members, passedMs);
+  const unconnected = silent
+    .flatMap(({ member, apart: unconnected }) => (unconnected ? [member] : []))
+    .sort();
+  const dialBatch = nextDialBatch(unconnected, before.dialed, observation);
+  const history = withOutcomes(before, members, observation.refused ?? []);
+  const missing = silent.filter(
+    ({ member, apart: unconnected }) =>
+      !unconnected || wasTracked(history, member) || dialBatch.includes(member),
+  );
+  const absentSeconds = (member: MemberId): number => history.gone[historyKey(member)] ?? 0;
+  const isRecent = (member: MemberId): boolean =>
+    absentSeconds(member) * 1000 < simultaneousLossMs(forgetAfterMs);
+  const recentlyLostCount = missing.filter(({ member }) => isRecent(member)).length;
+  const isCutOff = recentlyLostCount >= members.length + 1 - missing.length;
+  const joined = recentJoinAges(before, members, elapsedMs);
   const absent = new Set(isCutOff ? [] : missing.map(({ member }) => member));
   // Use ids as names, because `dueToForget` skips members that share a name, and autoscaled machines reuse names.
   const status = { name: '', peers: members.map((peer) => ({ ...peer, name: peer.member })) };
   const verdict = dueToForget(
-    memory,
-    { status, passedMs, afterMs, joined: joined.length, isConcurrent: true },
+    history,
+    { status, elapsedMs, forgetAfterMs, recentJoinCount: joined.length, isConcurrent: true },
     ({ member }) => (absent.has(member) ? 'absent' : 'untracked'),
   );
   // While this node is cut off, the timers of recently lost members are reset, and those of the others are paused.
-  const held = missing.map(({ member }) => [
-    keyOf(member),
-    isRecent(member) ? 0 : secondsOf(member),
+  const pausedTimers = missing.map(({ member }) => [
+    historyKey(member),
+    isRecent(member) ? 0 : absentSeconds(member),
   ]);
-  const dialed = inTurn.at(-1) ?? before.dialed;
-  const longestAbsent = apart
-    .filter((member) => wasTracked(memory, member))
-    .sort((a, b) => secondsOf(b) - secondsOf(a));
+  const dialed = dialBatch.at(-1) ?? before.dialed;
+  const longestAbsent = unconnected
+    .filter((member) => wasTracked(history, member))
+    .sort((a, b) => absentSeconds(b) - absentSeconds(a));
   const forget = verdict.forget.map(({ member }) => member);
   return {
     watch: {
-      gone: isCutOff ? Object.fromEntries(held) : verdict.memory.gone,
+      gone: isCutOff ? Object.fromEntries(pausedTimers) : verdict.memory.gone,
       forgotten: verdict.memory.forgotten,
       members: new Set(members.map(({ member }) => member)),
       joined,
       ...(dialed === undefined ? {} : { dialed }),
     },
     forget,
-    dial: [...new Set([...inTurn, ...longestAbsent.slice(0, maxDials)])],
+    dial: [...new Set([...dialBatch, ...longestAbsent.slice(0, maxDials)])],
     isCutOff,
   };
 }
 
 /**
- * Returns the least time until the member is due to be forgotten, counted from `passedMs` after the last observation.
+ * Returns the least time until the member is due to be forgotten, counted from `elapsedMs` after the last observation.
  * It is 0 if the member is due, and undefined if no countdown is running.
  */
 export function forgetInMs(
-  watch: Watch,
+  watch: ForgetWatchState,
   peer: PeerStatus,
-  { afterMs, passedMs }: Pick<Contacts, 'afterMs' | 'passedMs'>,
+  { forgetAfterMs, elapsedMs }: Pick<ContactObservation, 'forgetAfterMs' | 'elapsedMs'>,
 ): number | undefined {
   if (peer.connected || peer.gone || peer.revoked || peer.durable) return undefined;
-  if (isInContact(peer, afterMs))
-    return peer.apart ? undefined : afterMs + graceMs(afterMs) - (peer.lastHeardMs ?? 0);
-  const seconds = watch.gone[keyOf(peer.member)];
-  if (seconds === undefined) return peer.apart ? undefined : afterMs;
-  return Math.max(0, Math.round(afterMs - seconds * 1000 - passedMs));
+  if (isInContact(peer, forgetAfterMs))
+    return peer.apart
+      ? undefined
+      : forgetAfterMs + contactGraceMs(forgetAfterMs) - (peer.lastHeardMs ?? 0);
+  const seconds = watch.gone[historyKey(peer.member)];
+  if (seconds === undefined) return peer.apart ? undefined : forgetAfterMs;
+  return Math.max(0, Math.round(forgetAfterMs - seconds * 1000 - elapsedMs));
 }
 
 /** Returns the time window within which members that become unreachable count as lost at the same moment. */
-function togetherMs(afterMs: number): number {
-  return Math.min(afterMs / 2, hourSeconds * 1000);
+function simultaneousLossMs(forgetAfterMs: number): number {
+  return Math.min(forgetAfterMs / 2, hourSeconds * 1000);
 }
 
-/** Picks the next members to dial, round robin. It aims to dial each member twice within `togetherMs`. */
-function nextInTurn(
-  apart: readonly MemberId[],
+/** Picks the next members to dial, round robin. It aims to dial each member twice within `simultaneousLossMs`. */
+function nextDialBatch(
+  unconnected: readonly MemberId[],
   last: MemberId | undefined,
-  { afterMs }: Contacts,
+  { forgetAfterMs }: ContactObservation,
 ): readonly MemberId[] {
-  const wanted = Math.ceil((2 * apart.length * observeEveryMs(afterMs)) / togetherMs(afterMs));
-  const next = apart.findIndex((member) => last === undefined || member > last);
+  const batchSize = Math.ceil(
+    (2 * unconnected.length * observationIntervalMs(forgetAfterMs)) /
+      simultaneousLossMs(forgetAfterMs),
+  );
+  const next = unconnected.findIndex((member) => last === undefined || member > last);
   const from = Math.max(0, next);
-  return [...apart.slice(from), ...apart.slice(0, from)].slice(0, Math.min(wanted, maxDials));
+  return [...unconnected.slice(from), ...unconnected.slice(0, from)].slice(
+    0,
+    Math.min(batchSize, maxDials),
+  );
 }
 
 /**
@@ -143,27 +160,29 @@ function nextInTurn(
  * hourly limit. A forgotten member does, even if another operator forgot it.
  */
 function withOutcomes(
-  before: Watch,
+  before: ForgetWatchState,
   members: readonly PeerStatus[],
   refused: readonly MemberId[],
-): Memory {
+): ForgetHistory {
   const gone = { ...before.gone };
   const forgotten = { ...before.forgotten };
-  for (const key of refused.map(keyOf)) {
+  for (const key of refused.map(historyKey)) {
     if (gone[key] !== undefined) gone[key] = 0;
     delete forgotten[key];
   }
-  const present = new Set(members.map(({ member }) => keyOf(member)));
+  const present = new Set(members.map(({ member }) => historyKey(member)));
   for (const key of Object.keys(gone)) if (!present.has(key)) forgotten[key] ??= 0;
   return { gone, forgotten };
 }
 
-function joinsOf(
-  { members: known, joined = [] }: Watch,
+function recentJoinAges(
+  { members: known, joined = [] }: ForgetWatchState,
   members: readonly PeerStatus[],
-  passedMs: number,
+  elapsedMs: number,
 ): readonly number[] {
-  const earlier = joined.map((ago) => ago + passedMs / 1000).filter((ago) => ago < hourSeconds);
+  const earlier = joined
+    .map((secondsAgo) => secondsAgo + elapsedMs / 1000)
+    .filter((secondsAgo) => secondsAgo < hourSeconds);
   const added = known === undefined ? [] : members.filter(({ member }) => !known.has(member));
   return [...earlier, ...added.map(() => 0)];
 }

@@ -9,25 +9,27 @@ import type { Status } from '../../contract/status.ts';
 import { nameOrId, shortId } from '../../support/text.ts';
 
 /** Returns a member's display name. */
-export type NameOf = (member: MemberId) => string;
+export type MemberNameLookup = (member: MemberId) => string;
 
 /** Journal entries for changes in this node's state, blocks and guardians, and in the membership. */
 export function changesBetween(before: Status | undefined, after: Status): readonly News[] {
   return [
-    ...stateNews(before, after),
-    ...(before === undefined ? [] : [...blockNews(before, after), ...memberNews(before, after)]),
-    ...guardianNews(before, after),
+    ...stateEvents(before, after),
+    ...(before === undefined
+      ? []
+      : [...blockEvents(before, after), ...memberEvents(before, after)]),
+    ...guardianEvents(before, after),
   ];
 }
 
-function stateNews(before: Status | undefined, { state }: Status): readonly News[] {
+function stateEvents(before: Status | undefined, { state }: Status): readonly News[] {
   if (before?.state === state) return [];
-  const was = before === undefined ? '' : ` (was ${before.state})`;
+  const previousText = before === undefined ? '' : ` (was ${before.state})`;
   const level = state === 'isolated' || state === 'quarantined' ? 'warn' : 'info';
-  return [{ level, code: 'state', message: `this host is ${state}${was}` }];
+  return [{ level, code: 'state', message: `this host is ${state}${previousText}` }];
 }
 
-function blockNews(before: Status, after: Status): readonly News[] {
+function blockEvents(before: Status, after: Status): readonly News[] {
   const open = openBlocks(before);
   const stillOpen = openBlocks(after);
   const opened = [...stillOpen].filter(([key]) => !open.has(key));
@@ -57,12 +59,12 @@ function openBlocks({ pools }: Status): ReadonlyMap<string, Block> {
   return open;
 }
 
-function memberNews(before: Status, after: Status): readonly News[] {
-  const was = membersOf(before);
-  const is = membersOf(after);
-  const joined = [...is].filter(([member]) => !was.has(member));
-  const departed = [...was].filter(([member]) => !is.has(member));
-  const wasRevoked = new Set(before.peers.filter(({ revoked }) => revoked).map(memberOf));
+function memberEvents(before: Status, after: Status): readonly News[] {
+  const oldMembers = currentMemberNames(before);
+  const newMembers = currentMemberNames(after);
+  const joined = [...newMembers].filter(([member]) => !oldMembers.has(member));
+  const departed = [...oldMembers].filter(([member]) => !newMembers.has(member));
+  const wasRevoked = new Set(before.peers.filter(({ revoked }) => revoked).map(memberIdOf));
   const revoked = after.peers.filter(({ member, revoked }) => revoked && !wasRevoked.has(member));
   return [
     ...revoked.map(({ member, name }) =>
@@ -83,10 +85,10 @@ function memberEntry(member: MemberId, message: string): News {
 }
 
 /** The id of a peer. */
-export const memberOf = ({ member }: { readonly member: MemberId }): MemberId => member;
+export const memberIdOf = ({ member }: { readonly member: MemberId }): MemberId => member;
 
 /** The names of the current members. Omits those that left or were forgotten, even if they are still connected. */
-function membersOf({ peers }: Status): ReadonlyMap<MemberId, string> {
+function currentMemberNames({ peers }: Status): ReadonlyMap<MemberId, string> {
   return new Map(
     peers.flatMap(({ member, name, gone: departed }) =>
       departed === true ? [] : [[member, name] as const],
@@ -94,16 +96,19 @@ function membersOf({ peers }: Status): ReadonlyMap<MemberId, string> {
   );
 }
 
-function guardianNews(before: Status | undefined, { guardians }: Status): readonly News[] {
+function guardianEvents(before: Status | undefined, { guardians }: Status): readonly News[] {
   if (before === undefined || before.guardians.members.join() === guardians.members.join())
     return [];
   const names = guardians.connections.map(nameOrId);
-  const who = names.length === 0 ? 'this host itself' : names.join(', ');
-  return [{ level: 'info', code: 'guardians', message: `guardians of this host: ${who}` }];
+  const nameList = names.length === 0 ? 'this host itself' : names.join(', ');
+  return [{ level: 'info', code: 'guardians', message: `guardians of this host: ${nameList}` }];
 }
 
 /** The journal entry for a grant or a reclaim. Undefined for other kinds of record. */
-export function spaceNews({ body, writer }: SignedRecord, nameOf: NameOf): News | undefined {
+export function transferEvent(
+  { body, writer }: SignedRecord,
+  nameOf: MemberNameLookup,
+): News | undefined {
   const { pool, prefix, owner, kind } = body;
   if (kind !== 'grant' && kind !== 'reclaim') return undefined;
   const from =
@@ -115,17 +120,17 @@ export function spaceNews({ body, writer }: SignedRecord, nameOf: NameOf): News 
 }
 
 /** The journal entry for a changed pool. It lists all the properties that are set, in command-line syntax. */
-export function poolNews(pool: Pool): News {
+export function poolEvent(pool: Pool): News {
   const { name } = pool;
   const properties = poolProperties.flatMap(({ key, field, format }) =>
     pool[field] === undefined ? [] : format(pool[field]).map((text) => `${key}=${text}`),
   );
   const prefix = pool.grownFrom === undefined ? [] : [`prefix=${pool.prefix}`];
-  const now = [...prefix, ...properties].join(' ') || 'all defaults';
+  const summary = [...prefix, ...properties].join(' ') || 'all defaults';
   return {
     level: 'info',
     code: 'pool',
-    message: `properties of pool ${name} changed: ${now}`,
+    message: `properties of pool ${name} changed: ${summary}`,
     pool: name,
   };
 }

@@ -7,10 +7,10 @@ import { shortId } from '../../support/text.ts';
 
 /** A condition that currently holds. */
 export interface Condition {
-  readonly begins: News;
+  readonly startEvent: News;
   /** The message to log when the condition ends. */
-  readonly ends: string;
-  /** Returns false if `ends` would be untrue, as for an unreachable member that was forgotten. Default: true. */
+  readonly endMessage: string;
+  /** Returns false if `endMessage` would be untrue, as for an unreachable member that was forgotten. Default: true. */
   readonly isEnded?: (status: Status) => boolean;
   /** The condition is logged only once it has lasted this long. Milliseconds. */
   readonly logDelayMs: number;
@@ -23,49 +23,54 @@ const waitingLogDelayMs = 30_000;
 
 /** The current conditions, each under a key that stays the same while it lasts. */
 export function conditionsOf(status: Status): ReadonlyMap<string, Condition> {
-  const found = new Map<string, Condition>();
+  const conditions = new Map<string, Condition>();
   for (const alarm of status.alarms) {
     const { code, message, records } = alarm;
-    const about = { ...referenceOf(alarm), ...(records === undefined ? {} : { records }) };
-    found.set(`alarm ${diagnosticKey(alarm)}`, {
-      begins: { level: 'error', code: 'alarm', message: `${code}: ${message}`, ...about },
-      ends: `alarm cleared: ${code}`,
+    const details = { ...docReference(alarm), ...(records === undefined ? {} : { records }) };
+    conditions.set(`alarm ${diagnosticKey(alarm)}`, {
+      startEvent: { level: 'error', code: 'alarm', message: `${code}: ${message}`, ...details },
+      endMessage: `alarm cleared: ${code}`,
       logDelayMs: 0,
     });
   }
   for (const { member, name, connected, gone, apart, revoked } of status.peers) {
     if (connected || gone === true || apart === true || revoked === true) continue;
-    found.set(`peer ${member}`, {
-      begins: {
+    conditions.set(`peer ${member}`, {
+      startEvent: {
         level: 'warn',
         code: 'peer',
         message: `${name || shortId(member)} is unreachable`,
         member,
       },
-      ends: `${name || shortId(member)} is reachable again`,
+      endMessage: `${name || shortId(member)} is reachable again`,
       isEnded: ({ peers }) => peers.some((peer) => peer.member === member && peer.connected),
       logDelayMs: peerLogDelayMs,
     });
   }
   for (const waiting of status.waiting) {
     const { pool, member, message } = waiting;
-    const about = {
-      ...referenceOf(waiting),
+    const details = {
+      ...docReference(waiting),
       ...(pool === undefined ? {} : { pool }),
       ...(member === undefined ? {} : { member }),
     };
-    const where = pool === undefined ? '' : `${pool}: `;
-    found.set(`waiting ${pool} ${member} ${diagnosticKey(waiting)}`, {
-      begins: { level: 'warn', code: 'waiting', message: `waiting: ${where}${message}`, ...about },
-      ends: `no longer waiting (was: ${where}${message})`,
+    const poolLabel = pool === undefined ? '' : `${pool}: `;
+    conditions.set(`waiting ${pool} ${member} ${diagnosticKey(waiting)}`, {
+      startEvent: {
+        level: 'warn',
+        code: 'waiting',
+        message: `waiting: ${poolLabel}${message}`,
+        ...details,
+      },
+      endMessage: `no longer waiting (was: ${poolLabel}${message})`,
       logDelayMs: waitingLogDelayMs,
     });
   }
-  return found;
+  return conditions;
 }
 
 /** Returns the fields with which a reader of the log can look up a waiting code or an alarm in the documentation. */
-function referenceOf({
+function docReference({
   code,
   cause,
   runbook,

@@ -84,7 +84,7 @@ describe('the journal, for a lasting condition,', () => {
     journal.logChanges(alarmed('10.0.0.64/26', 3), 3);
     expect(lines).toHaveLength(3);
     expect(lines[1]).toMatch(/^error alarm: dispute: 10.0.0.64/);
-    expect(journal.after(0).at(-1)).toMatchObject({
+    expect(journal.entriesAfter(0).at(-1)).toMatchObject({
       code: 'alarm',
       isOver: true,
       diagnostic: 'dispute',
@@ -100,7 +100,7 @@ describe('the journal, for a lasting condition,', () => {
       const short = waiting('space', 'requesting', { ...shortage, asking });
       journal.logChanges({ ...calm, waiting: [short] }, at * 15_000);
     }
-    expect(journal.after(0).filter(({ code }) => code === 'waiting')).toMatchObject([
+    expect(journal.entriesAfter(0).filter(({ code }) => code === 'waiting')).toMatchObject([
       { diagnostic: 'space', pool: 'default' },
     ]);
   });
@@ -135,7 +135,7 @@ describe('the journal, for a change,', () => {
     const names = new Map([['12D3b', 'birch']]);
     const body = { kind: 'grant', pool: 'default', prefix: '10.0.1.0/24', owner: '12D3c' };
     const record = { body, writer: '12D3b' } as SignedRecord;
-    journal.records([record], (member) => names.get(member) ?? member);
+    journal.queueRecords([record], (member) => names.get(member) ?? member);
     journal.logChanges({ ...calm, peers: [birch, cedar] }, 1000);
     expect(lines).toEqual([]);
     names.set('12D3c', 'cedar');
@@ -153,7 +153,7 @@ describe('the journal, for a change,', () => {
   test('does not call the former owner of reclaimed space gone, because it may only have been unreachable', () => {
     const { journal, lines } = opened();
     const body = { kind: 'reclaim', pool: 'default', prefix: '10.0.1.0/24', owner: '12D3b' };
-    journal.records([{ body, writer: '12D3b' } as SignedRecord], () => 'birch');
+    journal.queueRecords([{ body, writer: '12D3b' } as SignedRecord], () => 'birch');
     for (const nowMs of [1000, 12_000]) journal.logChanges(calm, nowMs);
     expect(lines).toContain(
       'info space: birch now owns 10.0.1.0/24 of default, from a host that was unreachable, left or was forgotten',
@@ -170,9 +170,9 @@ describe('the journal, for a change,', () => {
     journal.logChanges({ ...calm, peers: [birch, ...peers] }, 1);
     expect(lines).toHaveLength(30);
     expect(lines.at(-1)).toMatch(/suppressed for a minute/);
-    const all = journal.after(0);
+    const all = journal.entriesAfter(0);
     expect(all.map(({ number }) => number)).toEqual(all.map((_, at) => at + 1));
-    expect(journal.after(all.length - 2)).toEqual(all.slice(-2));
+    expect(journal.entriesAfter(all.length - 2)).toEqual(all.slice(-2));
   });
 });
 
@@ -180,7 +180,10 @@ test('the journal logs all current properties of a changed pool', () => {
   const { journal, lines } = opened();
   const lan = { name: 'lan', prefix: '192.0.2.0/24', blockLength: 28, subnet: 'pool' } as const;
   const exclude = ['192.0.2.0/28', '192.0.2.77/32'];
-  journal.pools([lan, { ...lan, gateway: 'none', exclude, routes: 'none', restMs: 0, quota: 50 }]);
+  journal.logPools([
+    lan,
+    { ...lan, gateway: 'none', exclude, routes: 'none', restMs: 0, quota: 50 },
+  ]);
   expect(lines).toEqual([
     'info pool: properties of pool lan changed: all defaults',
     'info pool: properties of pool lan changed: gateway=none exclude=192.0.2.0/28 exclude=192.0.2.77/32 routes=none rest=0s quota=50%',

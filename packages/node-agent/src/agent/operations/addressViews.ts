@@ -23,17 +23,17 @@ import { holdDownLeftMs, isHeldForPin, isHoldDownExtended } from '@hedgerow/core
 import type { Pool } from '@hedgerow/core/pool';
 import type { AddressDetail, BlockAddress, BlockReport } from '../../contract/addresses.ts';
 import { nodeFiles } from '../../rundir/index.ts';
-import { effectiveCooldownMs, placeIn, placeOf } from '../runtime/assemble.ts';
+import { addressLocation, effectiveCooldownMs, runLocation } from '../runtime/assemble.ts';
 import type { Parts } from '../runtime/parts.ts';
 import { allPools } from '../runtime/poolKinds.ts';
-import { type PoolSources, unavailableHere } from '../runtime/poolsHere.ts';
-import { causesAt, type Unavailable } from '../runtime/unavailable.ts';
+import { type PoolSources, unavailableOnNode } from '../runtime/poolsHere.ts';
+import { causesAt, type UnavailablePrefix } from '../runtime/unavailable.ts';
 import { showShared } from './sharedViews.ts';
 
 /** The parts of the agent that the reports on an address or a block read. */
 export type ViewSources = PoolSources & Pick<Parts, 'bootId' | 'runDirectory'>;
 
-interface Located {
+interface LocatedAddress {
   readonly address: Address;
   readonly pool: Pool | undefined;
 }
@@ -43,28 +43,28 @@ export function showAddress(
   parts: ViewSources & Pick<Parts, 'sharedNames'>,
   text: string,
 ): Result<AddressDetail> {
-  const located = locate(parts, text);
+  const located = locateAddress(parts, text);
   if (!located.ok) return located;
   const { address, pool } = located.value;
-  const written = formatAddress(address);
-  if (pool === undefined) return ok({ address: written });
+  const formatted = formatAddress(address);
+  if (pool === undefined) return ok({ address: formatted });
   if (pool.durable) return ok(showShared(parts, pool, address));
-  const place = placeIn(pool, address);
-  const state = blockState(nodeFiles, placeOf(parts), pool.name, place.block);
+  const place = addressLocation(pool, address);
+  const state = blockState(nodeFiles, runLocation(parts), pool.name, place.block);
   const holder = parts.runDirectory.holder(place);
   const cooldown = { name: pool.name, restMs: effectiveCooldownMs(parts.options, pool) };
-  const cooldownLeftMs = restLeft(nodeFiles, placeOf(parts), cooldown, address, Date.now());
+  const cooldownLeftMs = restLeft(nodeFiles, runLocation(parts), cooldown, address, Date.now());
   const stickyLeftMs = stickyRemainingMs(parts, pool, address);
   const stickyName = stickyBindingAt(parts.shell.state, pool.name, formatPrefix(place.block))?.key;
-  const heldMs = holdDownLeftMs(parts.shell.state, pool.name, parts.env.nowMs, [place.block]);
-  const owner = ownerIn(parts, pool, address);
+  const holdDownMs = holdDownLeftMs(parts.shell.state, pool.name, parts.env.nowMs, [place.block]);
+  const owner = findOwner(parts, pool, address);
   // Skip the cause `hold-down`, which the report shows in separate fields.
-  const cause = causesAt(pool, unavailableHere(parts, pool), address).find(
+  const cause = causesAt(pool, unavailableOnNode(parts, pool), address).find(
     (each) => each.cause !== 'hold-down',
   );
-  const reserved = cause && explain(pool, cause);
+  const reserved = cause && explainUnavailable(pool, cause);
   return ok({
-    address: written,
+    address: formatted,
     pool: pool.name,
     block: formatPrefix(place.block),
     ...(typeof state === 'string' ? { blockState: state } : {}),
@@ -74,7 +74,7 @@ export function showAddress(
       ? { restLeftMs: Math.round(cooldownLeftMs) }
       : {}),
     ...(holder === undefined && stickyLeftMs > 0 ? { keptLeftMs: Math.round(stickyLeftMs) } : {}),
-    ...(heldMs === undefined ? {} : { holdDownLeftMs: heldMs }),
+    ...(holdDownMs === undefined ? {} : { holdDownLeftMs: holdDownMs }),
     ...(isHoldDownExtended(parts.shell.state, pool.name, [place.block])
       ? { holdDownExtended: true }
       : {}),
@@ -87,15 +87,15 @@ export function showAddress(
 }
 
 /** Why an address is refused even on request, as a clause. Undefined if a request for it succeeds. */
-function explain(pool: Pool, unavailable: Unavailable): string | undefined {
-  const book = bookPool(pool);
-  const block = blockOf(book, unavailable.prefix);
+function explainUnavailable(pool: Pool, unavailable: UnavailablePrefix): string | undefined {
+  const selectionPool = bookPool(pool);
+  const block = blockOf(selectionPool, unavailable.prefix);
   switch (unavailable.cause) {
     case 'subnet':
-      return explainReserved(book, block, unavailable.role);
+      return explainReserved(selectionPool, block, unavailable.role);
     case 'outside-range':
     case 'fenced':
-      return explainReserved(book, block, unavailable.cause);
+      return explainReserved(selectionPool, block, unavailable.cause);
     case 'pool-excluded':
       return `pool ${pool.name} excludes it for all networks`;
     case 'held':
@@ -123,14 +123,15 @@ function explain(pool: Pool, unavailable: Unavailable): string | undefined {
  * table of names has the answer; otherwise the run directory does.
  */
 export function stickyRemainingMs(parts: ViewSources, pool: Pool, address: Address): number {
-  if (!isClusterSticky(pool)) return keptLeft(nodeFiles, placeOf(parts), pool, address, Date.now());
-  const block = formatPrefix(placeIn(pool, address).block);
+  if (!isClusterSticky(pool))
+    return keptLeft(nodeFiles, runLocation(parts), pool, address, Date.now());
+  const block = formatPrefix(addressLocation(pool, address).block);
   const releasedAtMs = stickyBindingAt(parts.shell.state, pool.name, block)?.releasedAtMs;
   return releasedAtMs === undefined ? 0 : releasedAtMs + (pool.stickyMs ?? 0) - Date.now();
 }
 
 /** Parses an address and finds its pool. Refusals: `address`. */
-export function locate(parts: Pick<Parts, 'env'>, text: string): Result<Located> {
+export function locateAddress(parts: Pick<Parts, 'env'>, text: string): Result<LocatedAddress> {
   const parsed = parseAddress(text);
   if (!parsed.ok) return refuse('address', parsed.error.message);
   const address = parsed.value;
@@ -139,7 +140,7 @@ export function locate(parts: Pick<Parts, 'env'>, text: string): Result<Located>
 }
 
 /** The owner according to the ownership view. This is only for display, even if it names this node. */
-export function ownerIn(
+export function findOwner(
   { env }: Pick<Parts, 'env'>,
   pool: Pool,
   address: Address,
@@ -170,24 +171,26 @@ export function showBlock(parts: ViewSources, text: string): Result<BlockReport>
     return refuse('block', `${text} is not a block of any pool. Blocks are ${blocks.join(', ')}.`);
   }
   const block = formatPrefix(prefix);
-  const place = placeOf(parts);
-  const isHere = blockState(nodeFiles, place, pool.name, prefix) !== 'absent';
+  const place = runLocation(parts);
+  const isPublished = blockState(nodeFiles, place, pool.name, prefix) !== 'absent';
   const owned = containing(parts.shell.state.register.value.estate.holdings, pool.name, prefix);
-  if (!isHere && owned === undefined) return ok({ pool: pool.name, block, addresses: [] });
+  if (!isPublished && owned === undefined) return ok({ pool: pool.name, block, addresses: [] });
   const holders = holdersOf(parts, prefix);
-  const unavailable = unavailableHere(parts, pool).filter((each) => overlaps(each.prefix, prefix));
+  const unavailable = unavailableOnNode(parts, pool).filter((each) =>
+    overlaps(each.prefix, prefix),
+  );
   const cooldown = { name: pool.name, restMs: effectiveCooldownMs(parts.options, pool) };
   const addresses = Array.from({ length: sizeNumber(prefix) }, (_, at) => addressAt(prefix, at));
-  const known = addresses.flatMap((each): readonly BlockAddress[] => {
+  const entries = addresses.flatMap((each): readonly BlockAddress[] => {
     if (each === undefined) return [];
     const address = formatAddress(each);
     const holder = holders.get(address);
     if (holder !== undefined) return [{ address, state: 'used', holder }];
     const [cause] = causesAt(pool, unavailable, each);
-    const reason = cause && explain(pool, cause);
+    const reason = cause && explainUnavailable(pool, cause);
     if (reason !== undefined) return [{ address, state: 'reserved', reason }];
     const isInCooldown = restLeft(nodeFiles, place, cooldown, each, Date.now()) > 0;
     return isInCooldown ? [{ address, state: 'resting' }] : [];
   });
-  return ok({ pool: pool.name, block, addresses: known });
+  return ok({ pool: pool.name, block, addresses: entries });
 }

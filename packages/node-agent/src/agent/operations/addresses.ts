@@ -21,12 +21,12 @@ import { noBootId } from '../../rundir/index.ts';
 import { detach } from '../../support/bugs.ts';
 import { inTurns } from '../../support/turns.ts';
 import { warnOfUnknown } from '../../support/unknownOptions.ts';
-import { placeIn } from '../runtime/assemble.ts';
-import { type Held, heldInForce } from '../runtime/findings.ts';
+import { addressLocation } from '../runtime/assemble.ts';
+import { effectiveHeldAddresses, type HeldAddress } from '../runtime/findings.ts';
 import type { Parts } from '../runtime/parts.ts';
 import type { Tasks } from '../runtime/tasks.ts';
-import { locate, ownerIn, showAddress, showBlock } from './addressViews.ts';
-import { type Binding, flagsOf, stopped } from './guard.ts';
+import { findOwner, locateAddress, showAddress, showBlock } from './addressViews.ts';
+import { type MethodContext, parseFlags, refuseStopped } from './guard.ts';
 import { poolCounts } from './localTotals.ts';
 import { sharedCounts } from './sharedCounts.ts';
 
@@ -38,7 +38,7 @@ interface Watchers {
 
 /** Creates the agent's methods for addresses. */
 export function addressMethods(
-  { parts, ending, guard }: Binding,
+  { parts, stopSignal, guard }: MethodContext,
   watchers: Watchers,
 ): AddressMethods {
   const { runDirectory } = parts;
@@ -53,29 +53,31 @@ export function addressMethods(
     podUse: () => runDirectory.podUse(),
     poolCounts: async () => [...(await inTurns(poolCounts(parts))), ...(await sharedCounts(parts))],
     async collectGarbage(options?: unknown) {
-      const { dryRun = false } = must(flagsOf<{ dryRun?: boolean }>([options], { dryRun: flag }));
+      const { dryRun = false } = must(
+        parseFlags<{ dryRun?: boolean }>([options], { dryRun: flag }),
+      );
       return runDirectory.collect(dryRun);
     },
     aboutLoss: () => runDirectory.loss.report(),
     async acceptLoss(options?: unknown) {
-      if (ending.aborted) return stopped();
-      const result = flagsOf<{ ignoreBlind?: boolean }>([options], { ignoreBlind: flag });
+      if (stopSignal.aborted) return refuseStopped();
+      const result = parseFlags<{ ignoreBlind?: boolean }>([options], { ignoreBlind: flag });
       return result.ok ? runDirectory.loss.accept(result.value.ignoreBlind) : result;
     },
     showAddress: guard(showAddress, { address: 'a text' }),
     showBlock: guard(showBlock, { block: 'a text' }),
     releaseAddress(address: string, options?: unknown) {
-      const result = flagsOf<{ force?: boolean }>([options], { force: flag });
+      const result = parseFlags<{ force?: boolean }>([options], { force: flag });
       return result.ok ? guardedRelease(address, result.value.force) : result;
     },
     dropName: guard(dropName, { address: 'a text' }),
     allocate: async (request) => {
-      if (ending.aborted) return stopped();
-      const result = await allocate(parts, request, ending);
-      return ending.aborted && !result.ok ? stopped() : result;
+      if (stopSignal.aborted) return refuseStopped();
+      const result = await allocate(parts, request, stopSignal);
+      return stopSignal.aborted && !result.ok ? refuseStopped() : result;
     },
     // A release needs only the run directory, so it also works after the agent has stopped.
-    release: (held) => release(parts, held),
+    release: (request) => release(parts, request),
   };
 }
 
@@ -86,7 +88,7 @@ function releaseAddress(
   text: string,
   isForced = false,
 ): Result<ReleaseReport> {
-  const located = locate(parts, text);
+  const located = locateAddress(parts, text);
   if (!located.ok) return located;
   const { address, pool } = located.value;
   if (pool?.durable)
@@ -95,22 +97,22 @@ function releaseAddress(
       `Pool ${pool.name} has only durable addresses. Release the name with "hedgerow addr rm NAME".`,
     );
   if (pool !== undefined) {
-    const released = parts.runDirectory.release(placeIn(pool, address), isForced);
+    const released = parts.runDirectory.release(addressLocation(pool, address), isForced);
     // The container may still be running. If so, this scan of the host finds its address and withholds it.
     if (released.ok) detach(watchers.kernel.check());
     if (released.ok || released.error.code !== 'free') return released;
-    const held = heldOf(parts, address);
-    const unheld = held && releaseUnclaimed(watchers, held, isForced);
-    const foreign = foreignOf(parts, address);
+    const held = findHeldAddress(parts, address);
+    const heldRelease = held && releaseUnclaimed(watchers, held, isForced);
+    const foreign = findForeignReport(parts, address);
     if (foreign !== undefined) return releaseForeign(watchers, foreign, isForced);
-    if (unheld !== undefined) return unheld;
-    const { block } = placeIn(pool, address);
+    if (heldRelease !== undefined) return heldRelease;
+    const { block } = addressLocation(pool, address);
     if (holdDownLeftMs(parts.shell.state, pool.name, parts.env.nowMs, [block]) !== undefined)
       return exemptFromProbe(parts, pool, address, isForced);
-    const owner = ownerIn(parts, pool, address);
+    const owner = findOwner(parts, pool, address);
     if (owner === undefined || owner.isSelf) return released;
-    const where = `${owner.prefix} belongs to ${owner.name || owner.member}: run the command on that host`;
-    return refuse('free', `${released.error.message} ${where}.`);
+    const ownerHint = `${owner.prefix} belongs to ${owner.name || owner.member}: run the command on that host`;
+    return refuse('free', `${released.error.message} ${ownerHint}.`);
   }
   const pools = parts.pools.map(({ name, prefix }) => `${name} (${prefix})`).join(', ');
   return refuse(
@@ -119,18 +121,20 @@ function releaseAddress(
   );
 }
 
-function foreignOf(
+function findForeignReport(
   { findings }: Pick<Parts, 'findings'>,
   address: Address,
 ): ForeignStatus | undefined {
   return findings.foreign.reports.find((each) => each.address === formatAddress(address));
 }
 
-function heldOf(
+function findHeldAddress(
   { env, findings }: Pick<Parts, 'env' | 'findings'>,
   address: Address,
-): Held | undefined {
-  return heldInForce(env, findings.held).find(({ text }) => text === formatAddress(address));
+): HeldAddress | undefined {
+  return effectiveHeldAddresses(env, findings.held).find(
+    ({ text }) => text === formatAddress(address),
+  );
 }
 
 /**
@@ -139,15 +143,15 @@ function heldOf(
  */
 function releaseUnclaimed(
   watchers: Watchers,
-  { pool, text, where }: Held,
+  { pool, text, where }: HeldAddress,
   isForced: boolean,
 ): Result<ReleaseReport> {
-  const used = `${text} is held, because it is live in ${where} without an allocation.`;
+  const problem = `${text} is held, because it is live in ${where} without an allocation.`;
   const advice =
     'Stop that container, or add `force` if you are sure that it is gone or on an unrelated network.';
-  if (!isForced) return refuse('in-use', `${used} ${advice}`);
+  if (!isForced) return refuse('in-use', `${problem} ${advice}`);
   watchers.kernel.release(text);
-  return ok({ address: text, pool, holder: noHolder });
+  return ok({ address: text, pool, holder: emptyHolder });
 }
 
 /**
@@ -161,19 +165,19 @@ function exemptFromProbe(
   isForced: boolean,
 ): Result<ReleaseReport> {
   const text = formatAddress(address);
-  const used = `${text} is in hold-down, because a container of a forgotten host may still use it.`;
-  const sure = 'If you are sure that it belongs to another machine, such as a printer,';
+  const problem = `${text} is in hold-down, because a container of a forgotten host may still use it.`;
+  const condition = 'If you are sure that it belongs to another machine, such as a printer,';
   if (!isExcluded(pool, address))
     return refuse(
       'in-use',
-      `${used} ${sure} first run: hedgerow pool set ${pool.name} exclude+=${text}`,
+      `${problem} ${condition} first run: hedgerow pool set ${pool.name} exclude+=${text}`,
     );
-  if (!isForced) return refuse('in-use', `${used} ${sure} add \`force\`.`);
+  if (!isForced) return refuse('in-use', `${problem} ${condition} add \`force\`.`);
   parts.probeExempt.set(text, address);
-  return ok({ address: text, pool: pool.name, probeExempt: true, holder: noHolder });
+  return ok({ address: text, pool: pool.name, probeExempt: true, holder: emptyHolder });
 }
 
-const noHolder = {
+const emptyHolder = {
   network: '',
   container: '',
   interface: '',
@@ -187,17 +191,17 @@ function releaseForeign(
   { address, pool, mac, device, lastSeen }: ForeignStatus,
   isForced: boolean,
 ): Result<ReleaseReport> {
-  const used = `${address} is withheld for another machine (${mac} on ${device})`;
+  const problem = `${address} is withheld for another machine (${mac} on ${device})`;
   if (lastSeen === undefined) {
     const command = `ip neighbour del ${address} dev ${device}`;
-    return refuse('in-use', `${used}, which has a static neighbour entry. Run: ${command}`);
+    return refuse('in-use', `${problem}, which has a static neighbour entry. Run: ${command}`);
   }
   if (!isForced) {
     const advice = 'Add `force` if you are sure that it no longer uses the address.';
-    return refuse('in-use', `${used}, last seen at ${lastSeen}. ${advice}`);
+    return refuse('in-use', `${problem}, last seen at ${lastSeen}. ${advice}`);
   }
   watchers.lan.forget(address);
-  return ok({ address, pool, foreignMac: mac, holder: noHolder });
+  return ok({ address, pool, foreignMac: mac, holder: emptyHolder });
 }
 
 /** Stops keeping an address for its sticky name. Refusals: `address`, `not-kept`. */
@@ -221,7 +225,7 @@ function dropName(
 // Allocation for programs that embed the agent. It uses the same claims as the plugin, so both can share a node.
 
 /** The network name that an attachment gets when the caller specifies the attachment as a plain string. */
-const library = 'library';
+const libraryNetwork = 'library';
 
 type AllocateRequest = Parameters<Agent['allocate']>[0];
 const optionKinds: OptionKinds<AllocateRequest> = {
@@ -233,16 +237,16 @@ const optionKinds: OptionKinds<AllocateRequest> = {
 /** `Agent.allocate` does not declare these options, but passes them on to the allocator. */
 const containerOptions = ['fallbackPools', 'stickyName', 'pod', 'netns'];
 
-/** See `Agent.allocate`. `ending`: aborted when the agent stops. */
+/** See `Agent.allocate`. `stopSignal`: aborted when the agent stops. */
 async function allocate(
   parts: Pick<Parts, 'options' | 'bootId' | 'env'>,
   options: AllocateRequest,
-  ending: AbortSignal,
+  stopSignal: AbortSignal,
 ): ReturnType<Agent['allocate']> {
-  const sound = checkOptions(options, optionKinds);
-  if (!sound.ok) return sound;
+  const checked = checkOptions(options, optionKinds);
+  if (!checked.ok) return checked;
   warnOfUnknown('allocate', options, [...Object.keys(optionKinds), ...containerOptions]);
-  const { pool, signal = ending, ...request } = options;
+  const { pool, signal = stopSignal, ...request } = options;
   if (parts.env.replica.pools.current.get(pool)?.durable)
     return refuse(
       'unknown-pool',
@@ -256,7 +260,7 @@ async function allocate(
   const allocated = await allocateOn(allocatorContext(parts, request.attachment), {
     ...request,
     pools: [pool],
-    signal: AbortSignal.any([signal, ending]),
+    signal: AbortSignal.any([signal, stopSignal]),
   });
   if (!allocated.ok) return allocated;
   const [first] = allocated.value;
@@ -268,12 +272,12 @@ async function allocate(
 /** See `Agent.release`. */
 function release(
   parts: Pick<Parts, 'options' | 'bootId'>,
-  held: Parameters<Agent['release']>[0],
+  request: Parameters<Agent['release']>[0],
 ): ReturnType<Agent['release']> {
-  const sound = checkOptions(held, { attachment: 'a text or an object' });
-  if (!sound.ok) return sound;
-  warnOfUnknown('release', held, ['attachment']);
-  const { attachment } = held;
+  const checked = checkOptions(request, { attachment: 'a text or an object' });
+  if (!checked.ok) return checked;
+  warnOfUnknown('release', request, ['attachment']);
+  const { attachment } = request;
   const freed = releaseOn(allocatorContext(parts, attachment), { attachment });
   return freed.ok ? ok(undefined) : freed;
 }
@@ -282,7 +286,7 @@ function allocatorContext(
   { options, bootId }: Pick<Parts, 'options' | 'bootId'>,
   attachment: AttachmentName,
 ): AllocatorContext {
-  const network = typeof attachment === 'string' ? library : attachment.network;
+  const network = typeof attachment === 'string' ? libraryNetwork : attachment.network;
   const host = { ...nodeHost, bootId: () => bootId };
   return { host, root: options.runDir ?? defaultRunDir, network };
 }

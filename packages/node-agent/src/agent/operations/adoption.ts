@@ -2,9 +2,9 @@
 import { type Address, formatAddress } from '@hedgerow/core/address';
 import { blockOf, bookPool, type ReservedReason, reservedReason } from '@hedgerow/core/book';
 import type { Pool } from '@hedgerow/core/pool';
-import { type Cause, causesAt, type Unavailable } from '../runtime/unavailable.ts';
+import { type Cause, causesAt, type UnavailablePrefix } from '../runtime/unavailable.ts';
 
-const adoptable: Partial<Record<Cause, string>> = {
+const adoptableReasons: Partial<Record<Cause, string>> = {
   held: 'is live on this host without an allocation',
   foreign: 'is used by another machine',
   'host-or-router': 'belongs to this host or its router',
@@ -14,7 +14,7 @@ const adoptable: Partial<Record<Cause, string>> = {
   disabled: 'is in a disabled pool',
 };
 
-const forbidden: Partial<Record<Cause, string>> = {
+const forbiddenReasons: Partial<Record<Cause, string>> = {
   subnet: "is reserved as the subnet's first or last address, or for its gateway",
   'pool-excluded': 'is excluded from its pool',
   closed: 'is in a closed block',
@@ -28,19 +28,19 @@ export const adoptAdvice: string = 'If the named device already uses the address
 /** Explains why a durable name cannot request an unallocated address. Undefined if it can. */
 export function whyUnavailable(
   pool: Pool,
-  unavailable: readonly Unavailable[],
+  unavailable: readonly UnavailablePrefix[],
   address: Address,
   isAdopting: boolean,
 ): string | undefined {
   const causes = causesAt(pool, unavailable, address);
-  const [never] = causes.flatMap(({ cause }) => forbidden[cause] ?? []);
-  if (never !== undefined) return `${formatAddress(address)} ${never}`;
-  const [reason] = isAdopting ? [] : causes.flatMap(({ cause }) => adoptable[cause] ?? []);
+  const [forbiddenReason] = causes.flatMap(({ cause }) => forbiddenReasons[cause] ?? []);
+  if (forbiddenReason !== undefined) return `${formatAddress(address)} ${forbiddenReason}`;
+  const [reason] = isAdopting ? [] : causes.flatMap(({ cause }) => adoptableReasons[cause] ?? []);
   return reason && `${formatAddress(address)} ${reason}. ${adoptAdvice}`;
 }
 
 /** The settings that may have changed since a name got its address, which it then keeps. */
-const restorable: Partial<Record<ReservedReason, string>> = {
+const restorableReasons: Partial<Record<ReservedReason, string>> = {
   gateway: 'is reserved for the gateway',
   'perhaps-router': 'is reserved for a router',
   'pool-excluded': 'is excluded from its pool',
@@ -56,21 +56,24 @@ export function whyNotImportable(
   address: Address,
   isAdopting: boolean,
 ): string | undefined {
-  const book = bookPool(pool);
-  const reserved = reservedReason(book, blockOf(book, address), address);
-  if (reserved !== undefined && !(reserved in restorable))
+  const selectionPool = bookPool(pool);
+  const reserved = reservedReason(selectionPool, blockOf(selectionPool, address), address);
+  if (reserved !== undefined && !(reserved in restorableReasons))
     return `${formatAddress(address)} is reserved as the subnet's first or last address`;
   if (isAdopting || (reserved === undefined && !pool.disabled)) return undefined;
-  const reason = reserved === undefined ? adoptable.disabled : restorable[reserved];
+  const reason = reserved === undefined ? adoptableReasons.disabled : restorableReasons[reserved];
   return `${formatAddress(address)} ${reason}. ${adoptAdvice}`;
 }
 
 /** True if the address can be adopted, but not requested. */
 export function needsAdoption(
   pool: Pool,
-  unavailable: readonly Unavailable[],
+  unavailable: readonly UnavailablePrefix[],
   address: Address,
 ): boolean {
   const causes = causesAt(pool, unavailable, address).map(({ cause }) => cause);
-  return causes.some((each) => each in adoptable) && !causes.some((each) => each in forbidden);
+  return (
+    causes.some((each) => each in adoptableReasons) &&
+    !causes.some((each) => each in forbiddenReasons)
+  );
 }

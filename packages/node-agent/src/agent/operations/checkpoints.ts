@@ -6,13 +6,13 @@ import { checkpointStatus, isCheckpointRefused } from '@hedgerow/core/internal/c
 import type { CheckpointMethods, CheckpointReport } from '../../contract/checkpoints.ts';
 import type { NamedMember } from '../../contract/members.ts';
 import type { Parts } from '../runtime/parts.ts';
-import { namedIn } from '../status/peers.ts';
-import { type Binding, stopped } from './guard.ts';
+import { namedMember } from '../status/peers.ts';
+import { type MethodContext, refuseStopped } from './guard.ts';
 
 /** Creates the agent's methods for checkpoints. */
-export function checkpointMethods({ parts, ending }: Binding): CheckpointMethods {
+export function checkpointMethods({ parts, stopSignal }: MethodContext): CheckpointMethods {
   return {
-    takeCheckpoint: (id) => takeCheckpoint(parts, id, ending),
+    takeCheckpoint: (id) => takeCheckpoint(parts, id, stopSignal),
   };
 }
 
@@ -26,25 +26,25 @@ const [adoptTimeoutMs, pollIntervalMs] = [5_000, 50];
 async function takeCheckpoint(
   parts: Parts,
   id: string,
-  end: AbortSignal,
+  stopSignal: AbortSignal,
 ): Promise<Result<CheckpointReport>> {
-  if (end.aborted) return stopped();
+  if (stopSignal.aborted) return refuseStopped();
   const checked = checkId(id);
   if (!checked.ok) return checked;
-  const before = checkpointOf(parts);
+  const before = checkpointReport(parts);
   if (before.id === id) return ok(before);
   if (before.offered?.id !== id) {
     const isRefused = isCheckpointRefused({ state: parts.shell.state, env: parts.env }, id);
-    return isRefused ? fromForgotten() : notOffered(before);
+    return isRefused ? refuseFromForgotten() : refuseNotOffered(before);
   }
   parts.shell.dispatch({ type: 'takeCheckpoint', id });
   const deadlineMs = performance.now() + adoptTimeoutMs;
-  while (!end.aborted && performance.now() < deadlineMs) {
-    const now = checkpointOf(parts);
-    if (now.id !== before.id) return ok(now);
+  while (!stopSignal.aborted && performance.now() < deadlineMs) {
+    const current = checkpointReport(parts);
+    if (current.id !== before.id) return ok(current);
     await sleep(pollIntervalMs);
   }
-  if (end.aborted) return stopped();
+  if (stopSignal.aborted) return refuseStopped();
   return refuse(
     'not-taken',
     'This host has not taken the checkpoint yet: its database cannot be written, or a change of what it owns waits for its guardians. ' +
@@ -61,14 +61,14 @@ function checkId(id: string): Result<unknown> {
   );
 }
 
-function fromForgotten(): Result<never> {
+function refuseFromForgotten(): Result<never> {
   return refuse(
     'not-offered',
     'This checkpoint comes from a force-forgotten machine, so taking it could duplicate addresses. Power that machine off, then check "hedgerow status". Nothing was changed.',
   );
 }
 
-function notOffered({ offered }: CheckpointReport): Result<never> {
+function refuseNotOffered({ offered }: CheckpointReport): Result<never> {
   const why =
     offered === undefined
       ? 'No connected host offers this host a checkpoint that it lacks. If it is behind, start its agent with `peers` and the address of a current host'
@@ -77,14 +77,14 @@ function notOffered({ offered }: CheckpointReport): Result<never> {
 }
 
 /** Builds the checkpoint report. The agent does that only on request, because it takes a pass over all members. */
-export function checkpointOf({ shell, env }: Pick<Parts, 'shell' | 'env'>): CheckpointReport {
+export function checkpointReport({ shell, env }: Pick<Parts, 'shell' | 'env'>): CheckpointReport {
   const { id, waitsFor, offered, ...counts } = checkpointStatus(shell.state, env);
-  const named = (members: readonly MemberId[]): readonly NamedMember[] =>
-    members.map((member) => namedIn(env, member));
+  const withNames = (members: readonly MemberId[]): readonly NamedMember[] =>
+    members.map((member) => namedMember(env, member));
   return {
     ...counts,
     ...(id === '' ? {} : { id }),
-    waitsFor: named(waitsFor),
-    ...(offered && { offered: { ...offered, members: named(offered.members) } }),
+    waitsFor: withNames(waitsFor),
+    ...(offered && { offered: { ...offered, members: withNames(offered.members) } }),
   };
 }

@@ -5,7 +5,7 @@ import type { AddressPage, ClusterViewMethods } from '../../contract/clusterView
 import type { Parts } from '../runtime/parts.ts';
 import { answerQuery } from './addressQueries.ts';
 import { clusterViewMethods } from './clusterView.ts';
-import { createBinding } from './guard.ts';
+import { createMethodContext } from './guard.ts';
 
 const row = {
   address: '10.0.0.9',
@@ -48,7 +48,7 @@ function viewOf(
     },
   } as unknown as Parts;
   const tasks = {} as Parts['tasks'];
-  return clusterViewMethods(createBinding(parts, new AbortController().signal), tasks);
+  return clusterViewMethods(createMethodContext(parts, new AbortController().signal), tasks);
 }
 
 async function listAll(view: ClusterViewMethods, cursor?: string): Promise<AddressPage> {

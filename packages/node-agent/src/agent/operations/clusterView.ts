@@ -15,10 +15,10 @@ import { eachInTurns } from '../../support/turns.ts';
 import { containerPools, durablePools } from '../runtime/poolKinds.ts';
 import type { Tasks } from '../runtime/tasks.ts';
 import { knownMembers } from '../status/nodes.ts';
-import { namedIn } from '../status/peers.ts';
-import { decode, maxPages, type QueryNeeds, queryMember } from './addressQueries.ts';
-import { locate, showAddress } from './addressViews.ts';
-import { type Binding, checkExactly, stopped } from './guard.ts';
+import { namedMember } from '../status/peers.ts';
+import { decode, maxPages, type QueryParts, queryMember } from './addressQueries.ts';
+import { locateAddress, showAddress } from './addressViews.ts';
+import { checkStrictOptions, type MethodContext, refuseStopped } from './guard.ts';
 import { createTotals } from './poolTotals.ts';
 import { sharedPage, showConfirmed } from './sharedViews.ts';
 
@@ -34,54 +34,55 @@ const staggerMs = 50;
  * The schema of a paging cursor. Members are listed in the order of their ids. `last` is the latest member whose
  * listing has begun, and `open` has the members with more pages.
  */
-const cursors = z.object({
+const cursorSchema = z.object({
   last: z.string(),
   open: z.array(z.tuple([z.string(), z.int(), z.string().optional()])).max(membersPerPage),
 });
 /** The cursor of the last page, which has the names of `durable=only` pools. */
 const sharedCursor = 'names';
-type Position = [member: string, pages: number, after?: string | undefined];
+type MemberCursor = [member: string, pages: number, after?: string | undefined];
 
 /** Creates the agent's methods for cluster-wide address reports. */
 export function clusterViewMethods(
-  { parts, ending, guard }: Binding,
+  { parts, stopSignal, guard }: MethodContext,
   { duplicates }: Pick<Tasks, 'duplicates'>,
 ): ClusterViewMethods {
   const totals = createTotals(parts);
   return {
     showClusterAddress: async (address) => guard(showOnOwner, { address: 'a text' })(address),
     listClusterAddresses: async (options = {}) => {
-      if (ending.aborted) return stopped();
-      const checked = checkExactly(options, { name: 'a text?', cursor: 'a text?' });
+      if (stopSignal.aborted) return refuseStopped();
+      const checked = checkStrictOptions(options, { name: 'a text?', cursor: 'a text?' });
       return checked.ok ? listPage(parts, options.name, options.cursor) : checked;
     },
-    poolTotals: async () => (ending.aborted ? stopped() : ok(await totals())),
-    findDuplicates: async () => (ending.aborted ? stopped() : ok(await duplicates.compareAll())),
+    poolTotals: async () => (stopSignal.aborted ? refuseStopped() : ok(await totals())),
+    findDuplicates: async () =>
+      stopSignal.aborted ? refuseStopped() : ok(await duplicates.compareAll()),
   };
 }
 
-async function showOnOwner(parts: QueryNeeds, text: string): Promise<Result<ClusterAddressDetail>> {
-  const located = locate(parts, text);
+async function showOnOwner(parts: QueryParts, text: string): Promise<Result<ClusterAddressDetail>> {
+  const located = locateAddress(parts, text);
   if (located.ok && located.value.pool?.durable)
     return showConfirmed(parts, located.value.pool, located.value.address);
   const local = showAddress(parts, text);
   if (!local.ok) return local;
-  const { restLeftMs: _, ...known } = local.value;
-  const { owner, holder, address } = known;
+  const { restLeftMs: _, ...localDetail } = local.value;
+  const { owner, holder, address } = localDetail;
   if (owner === undefined || owner.isSelf || holder !== undefined) return local;
   const reply = await queryMember(parts, owner.member, { type: 'show', address });
   if (typeof reply === 'string' || !reply.isOwner) {
     const reason = typeof reply === 'string' ? reply : 'unconfirmed';
-    return ok({ ...known, missing: { ...namedIn(parts.env, owner.member), reason } });
+    return ok({ ...localDetail, missing: { ...namedMember(parts.env, owner.member), reason } });
   }
   const { isOwner: __, ...reported } = reply;
   // Drop this node's reason for withholding the address: a range that is fenced here may be usable on its owner.
-  const { reserved: _here, ...placed } = known;
-  return ok({ ...placed, ...reported, reportedBy: owner.member });
+  const { reserved: _reserved, ...baseDetail } = localDetail;
+  return ok({ ...baseDetail, ...reported, reportedBy: owner.member });
 }
 
 /** The page of a cluster whose pools are all `durable=only`. This node has every name, so a silent member is not missing. */
-async function onlyPage(parts: QueryNeeds, name: string): Promise<Result<AddressPage>> {
+async function durableOnlyPage(parts: QueryParts, name: string): Promise<Result<AddressPage>> {
   if (name !== '') return sharedPage(parts, name);
   const queries = knownMembers(parts).map(async (member) => {
     const reply = await queryMember(parts, member, { type: 'list', name });
@@ -93,25 +94,27 @@ async function onlyPage(parts: QueryNeeds, name: string): Promise<Result<Address
 }
 
 async function listPage(
-  parts: QueryNeeds,
+  parts: QueryParts,
   name = '',
   cursor?: string,
 ): Promise<Result<AddressPage>> {
   if (cursor === sharedCursor) return sharedPage(parts, name);
-  if (!cursor && containerPools(parts).length === 0) return onlyPage(parts, name);
-  const from = cursor ? decode(cursors, Buffer.from(cursor, 'base64url')) : { last: '', open: [] };
+  if (!cursor && containerPools(parts).length === 0) return durableOnlyPage(parts, name);
+  const from = cursor
+    ? decode(cursorSchema, Buffer.from(cursor, 'base64url'))
+    : { last: '', open: [] };
   if (from === undefined)
     return refuse('bad-option', 'The cursor is not valid. Pass `next` of the previous page.');
-  const waiting = knownMembers(parts)
+  const remainingMembers = knownMembers(parts)
     .filter((member) => member > from.last)
     .sort();
-  const started = waiting.splice(0, membersPerPage - from.open.length);
+  const newMembers = remainingMembers.splice(0, membersPerPage - from.open.length);
   const addresses: ClusterAddress[] = [];
   const missing: MissingMember[] = [];
-  const open: Position[] = [];
+  const open: MemberCursor[] = [];
   const reachability: { member: string; unreachable: readonly string[] }[] = [];
-  async function list([member, pages, after]: Position): Promise<void> {
-    const node = namedIn(parts.env, member);
+  async function listMemberPage([member, pages, after]: MemberCursor): Promise<void> {
+    const node = namedMember(parts.env, member);
     const reply = await queryMember(parts, member, { type: 'list', name, after });
     if (typeof reply === 'string') return void missing.push({ ...node, reason: reply });
     if (pages >= maxPages) return void missing.push({ ...node, reason: 'invalid-reply' });
@@ -123,18 +126,18 @@ async function listPage(
     });
   }
   const queries: Promise<void>[] = [];
-  for (const position of [...from.open, ...started.map((member): Position => [member, 0])]) {
-    queries.push(list(position));
+  for (const position of [...from.open, ...newMembers.map((member): MemberCursor => [member, 0])]) {
+    queries.push(listMemberPage(position));
     await Promise.race([Promise.all(queries), sleep(staggerMs)]);
   }
   await Promise.all(queries);
-  if (open.length + waiting.length === 0)
+  if (open.length + remainingMembers.length === 0)
     return ok({
       addresses,
       missing,
       reachability,
       ...(durablePools(parts).length > 0 && { next: sharedCursor }),
     });
-  const next = JSON.stringify({ last: started.at(-1) ?? from.last, open });
+  const next = JSON.stringify({ last: newMembers.at(-1) ?? from.last, open });
   return ok({ addresses, missing, reachability, next: Buffer.from(next).toString('base64url') });
 }

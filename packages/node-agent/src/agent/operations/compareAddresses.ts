@@ -10,11 +10,11 @@ import { withLength } from '../../support/addresses.ts';
 import { probeNetwork, tunnelNetwork } from '../../support/holderNames.ts';
 import { nameOrId } from '../../support/text.ts';
 import { conflictsAmong, type Holder, maxDuplicates } from '../../wording/duplicates.ts';
-import { namedIn } from '../status/peers.ts';
-import { maxPages, type QueryNeeds, queryMember } from './addressQueries.ts';
+import { namedMember } from '../status/peers.ts';
+import { maxPages, type QueryParts, queryMember } from './addressQueries.ts';
 
 /** How many members are listed at once. */
-const batch = 8;
+const batchSize = 8;
 
 /** Which members list each address. */
 interface Listing {
@@ -25,7 +25,7 @@ interface Listing {
 }
 
 /** A duplicate, and the members of its two holders. */
-export interface Confirmed {
+export interface ConfirmedDuplicate {
   readonly duplicate: Duplicate;
   readonly members: readonly MemberId[];
 }
@@ -37,14 +37,14 @@ interface Claim extends Holder {
 
 /** Lists the allocations of these members. */
 export async function listAllocations(
-  parts: QueryNeeds,
+  parts: QueryParts,
   members: readonly MemberId[],
 ): Promise<Listing> {
   const listing: Listing = { addresses: new Map(), dockerNames: new Map(), missing: [] };
-  for (let at = 0; at < members.length; at += batch) {
-    const queries = members.slice(at, at + batch).map(async (member) => {
+  for (let at = 0; at < members.length; at += batchSize) {
+    const queries = members.slice(at, at + batchSize).map(async (member) => {
       const reason = await listMember(parts, member, listing);
-      if (reason !== undefined) listing.missing.push({ ...namedIn(parts.env, member), reason });
+      if (reason !== undefined) listing.missing.push({ ...namedMember(parts.env, member), reason });
     });
     await Promise.all(queries);
   }
@@ -53,7 +53,7 @@ export async function listAllocations(
 
 /** Adds a member's addresses to the listing. Returns the reason if it did not list all. */
 async function listMember(
-  parts: QueryNeeds,
+  parts: QueryParts,
   member: MemberId,
   { addresses, dockerNames }: Listing,
 ): Promise<MissingMember['reason'] | undefined> {
@@ -76,41 +76,41 @@ async function listMember(
 }
 
 /** The member that owns an address, according to this node's ownership view. */
-export function ownerOf({ env }: QueryNeeds, pool: string, address: string): MemberId | undefined {
+export function ownerOf({ env }: QueryParts, pool: string, address: string): MemberId | undefined {
   return env.replica.view.lookup(pool, withLength(address))?.owner;
 }
 
 /** Asks about each address that several members have listed, and returns the duplicates. */
 export async function confirmDuplicates(
-  parts: QueryNeeds,
+  parts: QueryParts,
   { addresses, dockerNames }: Listing,
-): Promise<readonly Confirmed[]> {
-  const found: (readonly Confirmed[])[] = [];
+): Promise<readonly ConfirmedDuplicate[]> {
+  const duplicates: (readonly ConfirmedDuplicate[])[] = [];
   for (const [address, { pool, members }] of addresses) {
     if (members.size < 2) continue;
-    const first = await claimsOn(parts, [...members], pool, address);
+    const first = await queryClaims(parts, [...members], pool, address);
     if (conflictsAmong(first).length === 0) continue;
-    const second = await claimsOn(parts, [...members], pool, address);
-    const lasting = second.filter(({ member, claim }) =>
+    const second = await queryClaims(parts, [...members], pool, address);
+    const stableClaims = second.filter(({ member, claim }) =>
       first.some((each) => each.member === member && each.claim === claim),
     );
-    const shown = ({ member, node, name }: Claim): DuplicateHolder => ({
+    const toHolder = ({ member, node, name }: Claim): DuplicateHolder => ({
       node,
       name: dockerNames.get(`${member} ${address}`) ?? name,
     });
-    const confirmed = conflictsAmong(lasting).map(({ keep, stop }) => ({
-      duplicate: { address, pool, keep: shown(keep), stop: shown(stop) },
+    const confirmed = conflictsAmong(stableClaims).map(({ keep, stop }) => ({
+      duplicate: { address, pool, keep: toHolder(keep), stop: toHolder(stop) },
       members: [keep.member, stop.member],
     }));
-    if (confirmed.length > 0) found.push(confirmed);
-    if (found.length === maxDuplicates) break;
+    if (confirmed.length > 0) duplicates.push(confirmed);
+    if (duplicates.length === maxDuplicates) break;
   }
-  return found.flat();
+  return duplicates.flat();
 }
 
 /** The claims of an address on these members, except those whose container has ended. */
-async function claimsOn(
-  parts: QueryNeeds,
+async function queryClaims(
+  parts: QueryParts,
   members: readonly MemberId[],
   pool: string,
   address: string,
@@ -128,7 +128,7 @@ async function claimsOn(
     } = holder;
     const isDeparted = parts.env.replica.registers.isGone(member);
     // The machine that replaced a removed host often has the same name.
-    const node = `${isDeparted ? 'the forgotten host ' : ''}${nameOrId(namedIn(parts.env, member))}`;
+    const node = `${isDeparted ? 'the forgotten host ' : ''}${nameOrId(namedMember(parts.env, member))}`;
     const isOwner = ownerOf(parts, pool, address) === member;
     return [{ member, claim, node, name, since, isDurable, isOwner }];
   });

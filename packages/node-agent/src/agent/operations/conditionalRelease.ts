@@ -2,10 +2,10 @@
 import { ok, type Result, refuse } from '@hedgerow/core';
 import type { DurableAllocation } from '../../contract/durable.ts';
 import type { Parts } from '../runtime/parts.ts';
-import { changeWithValues, type SharedQuery } from './sharedNames.ts';
+import { type SharedQuery, submitValueCommand } from './sharedNames.ts';
 import { checkRevision } from './sharedUpdate.ts';
 
-/** See `DurableRelease.ifRevision`. `NameRelease.conditional` explains the two answers that this function translates. */
+/** See `DurableRelease.ifRevision`. `NameRelease.conditionalRelease` explains the two answers that this function translates. */
 export async function releaseAtRevision(
   parts: Pick<Parts, 'env' | 'shell' | 'sharedNames'>,
   { pools, name, address, signal }: SharedQuery,
@@ -13,10 +13,10 @@ export async function releaseAtRevision(
 ): Promise<Result<readonly DurableAllocation[]>> {
   const valid = checkRevision(ifRevision);
   if (!valid.ok) return valid;
-  const conditional = { name, address, ifRevision };
-  const released = await changeWithValues(
+  const conditionalRelease = { name, address, ifRevision };
+  const released = await submitValueCommand(
     parts,
-    { type: 'release', pools, conditional },
+    { type: 'release', pools, conditional: conditionalRelease },
     { signal },
   );
   if (!released.ok) return released.error.code === 'unknown-name' ? ok([]) : released;

@@ -5,7 +5,14 @@ import { firstEstate } from '@hedgerow/core/estate';
 import { describe, expect, it } from 'vitest';
 import { checkNotLeft, onLeft } from '../runtime/memberEnd.ts';
 import type { Parts } from '../runtime/parts.ts';
-import { aboutForget, forget, leave, leaveReport, onForgotten, resumeLeave } from './departures.ts';
+import {
+  describeForget,
+  forget,
+  leave,
+  leaveReport,
+  onForgotten,
+  resumeLeave,
+} from './departures.ts';
 
 const revoked: string[] = [];
 const member = 'Kself';
@@ -61,7 +68,7 @@ function node(gone: readonly string[] = []) {
       dispatch: (input: Input) => told.push(input),
     },
     events: new EventEmitter(),
-    departures: { forgets: new Map(), own: 'no' },
+    departures: { forgets: new Map(), leaveState: 'no' },
     sharedNames: { status: () => undefined, leave: (proceed?: () => void) => proceed?.() },
     durable: { bound: new Map(), pending: new Map() },
     tasks: { durable: { check: () => undefined }, kernel: { check: async () => undefined } },
@@ -77,7 +84,7 @@ it('the plan to forget a revoked member shows when that member last tried to con
   revoked.push('Kb');
   const { parts } = node();
   (parts.shell.state.knocks as Map<string, number>).set('Kb', 60);
-  expect(must(aboutForget(parts, 'birch'))).toMatchObject({ triedMs: 40, isRevoked: true });
+  expect(must(describeForget(parts, 'birch'))).toMatchObject({ triedMs: 40, isRevoked: true });
   revoked.length = 0;
 });
 
@@ -94,7 +101,7 @@ describe('a forget', () => {
       restMs: 5000,
       state: 'none',
     };
-    expect(aboutForget(parts, 'birch')).toMatchObject(ok(plan));
+    expect(describeForget(parts, 'birch')).toMatchObject(ok(plan));
     expect(told).toEqual([]);
     expect(forget(parts, 'Kb', true)).toEqual(ok({ ...plan, state: 'running' }));
     expect(told).toEqual([{ type: 'forget', member: 'Kb', now: true }]);
@@ -103,7 +110,7 @@ describe('a forget', () => {
     const end = { type: 'forgotten', member: 'Kb', outcome: 'done', heir: 'Kself' } as const;
     onForgotten(parts, { ...end, message: 'Kself has the addresses of Kb' });
     expect(outcomes).toMatchObject([end]);
-    expect(aboutForget(parts, 'birch')).toMatchObject(
+    expect(describeForget(parts, 'birch')).toMatchObject(
       ok({
         ...plan,
         state: 'done',
@@ -157,15 +164,15 @@ describe('leaving', () => {
   it('resumes after a restart', () => {
     const { parts } = node();
     expect(resumeLeave(parts)).toBe(false);
-    expect(parts.departures.own).toBe('no');
+    expect(parts.departures.leaveState).toBe('no');
     parts.state.store.putNotes({ leaving: 'yes' });
     expect(resumeLeave(parts)).toBe(true);
-    expect(parts.departures.own).toBe('leaving');
+    expect(parts.departures.leaveState).toBe('leaving');
   });
 
   it('fails if the node is forgotten meanwhile, and reports that and the addresses still in use', () => {
     const { parts } = node();
-    parts.departures.own = 'leaving';
+    parts.departures.leaveState = 'leaving';
     const message = 'this node was forgotten by Kb';
     Object.assign(parts.shell.state, {
       alarms: new Map([['forgotten ', { code: 'forgotten', message, countsLive: true }]]),

@@ -32,29 +32,29 @@ import type {
 import type { NamedMember } from '../../contract/members.ts';
 import { detach } from '../../support/bugs.ts';
 import { listed, plural, shortId } from '../../support/text.ts';
-import { alarmFor } from '../runtime/audience.ts';
-import type { Forgotten, Parts } from '../runtime/parts.ts';
+import { rewordAlarm } from '../runtime/audience.ts';
+import type { ForgottenEvent, Parts } from '../runtime/parts.ts';
 import { durablePools } from '../runtime/poolKinds.ts';
 import type { Tasks } from '../runtime/tasks.ts';
 import { reportedSize } from '../status/mapReport.ts';
-import { namedIn, silentFor } from '../status/peers.ts';
+import { msSinceContact, namedMember } from '../status/peers.ts';
 import { commandLineName, removalReport } from '../status/recovery.ts';
-import { type StatusSources, statusOf, withNames } from '../status/reports.ts';
+import { type StatusSources, statusOf, withMemberNames } from '../status/reports.ts';
 import { answeringMembers } from '../status/waiting.ts';
 import { findMember } from './findMember.ts';
-import { type Binding, checkExactly, flagsOf } from './guard.ts';
+import { checkStrictOptions, type MethodContext, parseFlags } from './guard.ts';
 
 /** The parts that `forget` and `leave` use. */
-export type DepartureNeeds = StatusSources &
+export type DepartureDeps = StatusSources &
   Pick<Parts, 'departures' | 'durable' | 'events' | 'log' | 'ranges'>;
 
 /** The tasks that `leave` calls. */
-export type LeaveCallees = Pick<Tasks, 'kernel' | 'durable'>;
+export type LeaveTasks = Pick<Tasks, 'kernel' | 'durable'>;
 
-const ordersNeeded =
+const missingOrdersMessage =
   'forget: `unsafe` needs `orders`, because only an authority may force-forget a host. Nothing was changed. Sign an order for each lost host with `signGiveUp` of @hedgerow/core/entries.';
 
-const forgetKinds = {
+const forgetOptionKinds = {
   now: 'true or false?',
   unsafe: 'an object?',
   order: 'an object?',
@@ -62,21 +62,24 @@ const forgetKinds = {
 } as const;
 
 /** Creates the agent's methods for `forget` and `leave`. */
-export function departureMethods({ parts, guard }: Binding, tasks: LeaveCallees): DepartureMethods {
-  const guardedForget = guard(forget, { member: 'a text', ...forgetKinds });
+export function departureMethods(
+  { parts, guard }: MethodContext,
+  tasks: LeaveTasks,
+): DepartureMethods {
+  const guardedForget = guard(forget, { member: 'a text', ...forgetOptionKinds });
   return {
     planRemoval: guard(planRemoval, { request: 'an object?' }),
-    aboutForget: guard(aboutForget, { member: 'a text' }),
+    aboutForget: guard(describeForget, { member: 'a text' }),
     forget(member: string, ...flags: readonly unknown[]) {
-      const parsedFlags = flagsOf<ForgetOptions>(flags, forgetKinds);
+      const parsedFlags = parseFlags<ForgetOptions>(flags, forgetOptionKinds);
       if (!parsedFlags.ok) return parsedFlags;
       const { now = false, unsafe, order, releaseDurable } = parsedFlags.value;
       // Callers written for 0.1.0 pass `unsafe.others`. Tell them that signed orders are required now.
       if (unsafe instanceof Object && !Array.isArray(unsafe.orders))
-        return refuse('input', ordersNeeded);
+        return refuse('input', missingOrdersMessage);
       return guardedForget(member, now, unsafe, order, releaseDurable);
     },
-    leave: guard((node: DepartureNeeds, options?: LeaveOptions) => leave(node, tasks, options), {
+    leave: guard((node: DepartureDeps, options?: LeaveOptions) => leave(node, tasks, options), {
       options: 'an object?',
     }),
     orderLeave: guard(orderLeave, { member: 'a text', order: 'an object?' }),
@@ -87,33 +90,36 @@ export function departureMethods({ parts, guard }: Binding, tasks: LeaveCallees)
 /** The note that marks a `leave` in progress, so that the next start resumes it. */
 const leavingNote = 'leaving';
 /** The note `leavingNote` has this value until the leaving node has stopped being a voter of the name log. */
-const stillVoting = 'voting';
+const stillVotingValue = 'voting';
 
 /** Records and reports the outcome of a `forget`. */
-export function onForgotten(parts: DepartureNeeds, event: Forgotten): void {
+export function onForgotten(parts: DepartureDeps, event: ForgottenEvent): void {
   parts.departures.forgets.set(event.member, event);
   const { member, outcome } = event;
-  const gap = { code: 'allocation-gap', cause: 'forget', member };
+  const gapCondition = { code: 'allocation-gap', cause: 'forget', member };
   if (outcome === 'done')
-    parts.log.info(gap, 'all addresses of a forgotten host are released or inherited');
+    parts.log.info(gapCondition, 'all addresses of a forgotten host are released or inherited');
   parts.events.emit('forgotten', event);
 }
 
-function planRemoval(parts: DepartureNeeds, request: RemovalRequest = {}): Result<RemovalReport> {
-  const optionsCheck = checkExactly(request, { lost: 'a list of texts?' });
+function planRemoval(parts: DepartureDeps, request: RemovalRequest = {}): Result<RemovalReport> {
+  const optionsCheck = checkStrictOptions(request, { lost: 'a list of texts?' });
   return optionsCheck.ok ? ok(removalReport(parts, request)) : optionsCheck;
 }
 
-/** See `Agent.aboutForget`. */
-export function aboutForget(parts: DepartureNeeds, text: string): Result<ForgetReport> {
+/** See `Agent.describeForget`. */
+export function describeForget(parts: DepartureDeps, text: string): Result<ForgetReport> {
   const found = findMember(parts, text);
   if (!found.ok) return found;
   const report = forgetReport(parts, found.value);
   if (report.isGone) return ok(report);
-  return ok({ ...report, preview: previewOf(parts, found.value) });
+  return ok({ ...report, preview: forgetPreview(parts, found.value) });
 }
 
-function previewOf(parts: DepartureNeeds, member: MemberId): NonNullable<ForgetReport['preview']> {
+function forgetPreview(
+  parts: DepartureDeps,
+  member: MemberId,
+): NonNullable<ForgetReport['preview']> {
   const { shell, env } = parts;
   const { obstacle, forceObstacle, forceWith, hasGuardians, contactLeftMs } = previewForget(
     shell.state,
@@ -122,8 +128,8 @@ function previewOf(parts: DepartureNeeds, member: MemberId): NonNullable<ForgetR
     parts.reports.unknownMembers?.(),
   );
   return {
-    ...(obstacle && { obstacle: withNames(parts, obstacle) }),
-    ...(forceObstacle && { forceObstacle: withNames(parts, forceObstacle) }),
+    ...(obstacle && { obstacle: withMemberNames(parts, obstacle) }),
+    ...(forceObstacle && { forceObstacle: withMemberNames(parts, forceObstacle) }),
     forceWith: forceWith.map((each) => commandLineName(env.replica.members, each)),
     hasGuardians,
     ...(contactLeftMs > 0 && { contactLeftMs }),
@@ -132,7 +138,7 @@ function previewOf(parts: DepartureNeeds, member: MemberId): NonNullable<ForgetR
 
 /** See `Agent.forget`. */
 export function forget(
-  parts: DepartureNeeds,
+  parts: DepartureDeps,
   text: string,
   now: boolean,
   unsafe?: Unsafe,
@@ -151,14 +157,14 @@ export function forget(
       `The cluster has running hosts that this host does not know yet (${listed(unknown.map(shortId))}), so a removal could split it. Nothing was changed. Repair the network to them. If they are destroyed, see docs/reference/membership.md#a-token-on-a-member.`,
     );
   if (unsafe !== undefined) {
-    const begun = forceForget(parts, member, now, unsafe, releaseDurable);
-    return begun.ok ? ok(forgetReport(parts, member)) : begun;
+    const startResult = forceForget(parts, member, now, unsafe, releaseDurable);
+    return startResult.ok ? ok(forgetReport(parts, member)) : startResult;
   }
   if (
     order !== undefined &&
-    !isOrdered(parts.state.store.identity.network, trustOf(parts), member, order)
+    !isOrdered(parts.state.store.identity.network, orderVerifier(parts), member, order)
   ) {
-    return notOrdered(order.by);
+    return refuseUnauthorized(order.by);
   }
   parts.departures.forgets.set(member, undefined);
   const orderField = order === undefined ? {} : { order };
@@ -167,30 +173,32 @@ export function forget(
 }
 
 /** Returns the dependencies with which `isOrdered` verifies an order's signature and its signer's role. */
-function trustOf({ env }: DepartureNeeds): Parameters<typeof isOrdered>[1] {
+function orderVerifier({ env }: DepartureDeps): Parameters<typeof isOrdered>[1] {
   return { admissions: env.replica.admissions, verify: env.verify };
 }
 
-function forgetReport(parts: DepartureNeeds, member: MemberId): ForgetReport {
+function forgetReport(parts: DepartureDeps, member: MemberId): ForgetReport {
   const { env, shell, departures } = parts;
   const { view, registers } = env.replica;
-  const end = departures.forgets.get(member);
+  const finalEvent = departures.forgets.get(member);
   const isRequested = departures.forgets.has(member);
   const answers = answeringMembers(parts).get(member)?.message;
-  const waits = waitingOf(shell.state, env).find(
+  const waitingEntry = waitingOf(shell.state, env).find(
     (waiting) => waiting.code === 'forget' && waiting.member === member,
   );
   const durable = knownDurableCount(shell.state, env, member);
   const pins = env.replica.pins?.inForce().find((each) => each.member === member);
   const outcome =
-    end?.outcome === 'done' && isBeingReplaced(parts, member) ? 'running' : end?.outcome;
-  const message = end?.message ?? waits?.message;
+    finalEvent?.outcome === 'done' && isBeingReplaced(parts, member)
+      ? 'running'
+      : finalEvent?.outcome;
+  const message = finalEvent?.message ?? waitingEntry?.message;
   return {
-    ...namedIn(env, member),
+    ...namedMember(env, member),
     isGone: registers.isGone(member),
     isConnected: shell.state.peers.get(member)?.connected === true,
-    lastHeardMs: silentFor(parts, member),
-    ...triedOf(parts, member),
+    lastHeardMs: msSinceContact(parts, member),
+    ...revokedContactFields(parts, member),
     ...(answers === undefined ? {} : { answers }),
     owned: [...view.ownedBy(member)].map(({ pool, prefix }) => ({
       pool,
@@ -202,35 +210,35 @@ function forgetReport(parts: DepartureNeeds, member: MemberId): ForgetReport {
     ...(pins && { pinnedBlocks: pins.blocks.length }),
     restMs: shell.state.tuning.forgetRestMs,
     state: outcome ?? (isRequested ? 'running' : 'none'),
-    ...(message === undefined ? {} : { message: withNames(parts, message) }),
-    ...(end?.heir === undefined ? {} : { heir: namedIn(env, end.heir) }),
+    ...(message === undefined ? {} : { message: withMemberNames(parts, message) }),
+    ...(finalEvent?.heir === undefined ? {} : { heir: namedMember(env, finalEvent.heir) }),
   };
 }
 
 /** True while the name log is still removing a forgotten member from its voters. */
-function isBeingReplaced({ sharedNames }: DepartureNeeds, member: MemberId): boolean {
+function isBeingReplaced({ sharedNames }: DepartureDeps, member: MemberId): boolean {
   const status = sharedNames.status();
   return status?.state === 'serving' && status.voters.includes(member);
 }
 
 /** For a revoked member: how long ago it last tried to connect to this node. */
-function triedOf(
-  { shell, env }: DepartureNeeds,
+function revokedContactFields(
+  { shell, env }: DepartureDeps,
   member: MemberId,
 ): Pick<ForgetReport, 'triedMs' | 'isRevoked'> {
   if (!env.replica.admissions.isRevoked(member)) return {};
   const atMs = shell.state.knocks.get(member);
-  const tried = atMs === undefined ? {} : { triedMs: Math.round(env.nowMs - atMs) };
-  return { isRevoked: true, ...tried };
+  const lastAttempt = atMs === undefined ? {} : { triedMs: Math.round(env.nowMs - atMs) };
+  return { isRevoked: true, ...lastAttempt };
 }
 
 /** See `Agent.leave`. */
 export function leave(
-  parts: DepartureNeeds,
-  tasks: LeaveCallees,
+  parts: DepartureDeps,
+  tasks: LeaveTasks,
   options: LeaveOptions = {},
 ): Result<LeaveReport> {
-  const optionsCheck = checkExactly(options, { releaseDurable: 'a number?' });
+  const optionsCheck = checkStrictOptions(options, { releaseDurable: 'a number?' });
   if (!optionsCheck.ok) return optionsCheck;
   if (parts.ranges?.chosen.length)
     return refuse(
@@ -240,45 +248,45 @@ export function leave(
   stayIfLast(parts);
   const { shell, state, departures } = parts;
   const { bound, pending } = parts.durable;
-  const own = [...new Set([...bound.keys(), ...pending.keys()])].filter(
+  const ownCount = [...new Set([...bound.keys(), ...pending.keys()])].filter(
     (id) => pending.get(id)?.kind !== 'unbindDurable',
   ).length;
   // The last member also counts the names of `durable=only` pools, because they are lost when it leaves.
-  const count = own + (isAlone(parts) ? sharedCount(parts) : 0);
-  const releases = count > 0 && (Boolean(options.releaseDurable) || !hasHeir(parts));
-  if (releases && !isReleaseConfirmed(count, options.releaseDurable))
-    return wouldRelease('This host', count);
+  const count = ownCount + (isAlone(parts) ? sharedNameCount(parts) : 0);
+  const mustRelease = count > 0 && (Boolean(options.releaseDurable) || !hasHeir(parts));
+  if (mustRelease && !isReleaseConfirmed(count, options.releaseDurable))
+    return refuseDurableRelease('This host', count);
   // Refuse with `alone` only after the durable addresses were checked above. On that refusal `hedgerow down` ends the
   // cluster, which would lose those addresses without a confirmation.
   if (isAlone(parts)) return refusal('alone', 'leave', {});
-  if (shell.state.quarantined) return refuse('quarantined', whyNotLeaving(parts));
-  if (releases && (pending.size > 0 || !mayChangeDurable(shell.state)))
+  if (shell.state.quarantined) return refuse('quarantined', quarantineMessage(parts));
+  if (mustRelease && (pending.size > 0 || !mayChangeDurable(shell.state)))
     return refuse(
       'durable',
       'The durable addresses of this host are changing or unconfirmed. Nothing was changed; try again.',
     );
-  if (departures.own === 'no') {
-    const noted = state.store.putNotes({
-      [leavingNote]: parts.sharedNames.status() ? stillVoting : 'yes',
+  if (departures.leaveState === 'no') {
+    const noteResult = state.store.putNotes({
+      [leavingNote]: parts.sharedNames.status() ? stillVotingValue : 'yes',
     });
-    if (!noted.ok) return noted;
-    departures.own = 'leaving';
+    if (!noteResult.ok) return noteResult;
+    departures.leaveState = 'leaving';
     detach(tasks.kernel.check().then(() => handOver(parts)));
   }
-  if (releases)
+  if (mustRelease)
     for (const binding of bound.values()) parts.durable.change('unbindDurable', binding);
   tasks.durable.check();
   return ok(leaveReport(parts));
 }
 
-function sharedCount(parts: DepartureNeeds): number {
+function sharedNameCount(parts: DepartureDeps): number {
   return durablePools(parts).reduce(
     (sum, { name }) => sum + parts.sharedNames.table.count(name),
     0,
   );
 }
 
-function isAlone({ env, state }: DepartureNeeds): boolean {
+function isAlone({ env, state }: DepartureDeps): boolean {
   const { members, registers } = env.replica;
   return [...members.keys()].every(
     (member) => member === state.key.member || registers.isGone(member),
@@ -286,27 +294,29 @@ function isAlone({ env, state }: DepartureNeeds): boolean {
 }
 
 /** True if another member can inherit this node's durable addresses. */
-function hasHeir(parts: DepartureNeeds): boolean {
+function hasHeir(parts: DepartureDeps): boolean {
   return !isAlone(parts) && isDurableInheritable(parts.env);
 }
 
-function wouldRelease(who: string, count: number, where = ''): Result<never> {
+function refuseDurableRelease(nodeName: string, count: number, where = ''): Result<never> {
   return refuse(
     'durable',
-    `${who} has ${plural(count, 'durable address')}, which leaving would release. Nothing was changed. Once their holders no longer use them, leave${where} with \`releaseDurable\` ${count}.`,
+    `${nodeName} has ${plural(count, 'durable address')}, which leaving would release. Nothing was changed. Once their holders no longer use them, leave${where} with \`releaseDurable\` ${count}.`,
   );
 }
 
 /** The refusal for a quarantined node. It may hand over nothing, because others may already own its space. */
-function whyNotLeaving(parts: DepartureNeeds): string {
-  const standing = alarmsOf(parts.shell.state);
-  const alarms = standing.map((each) => withNames(parts, alarmFor(parts.options, each).message));
-  const isForgotten = standing.some(({ code }) => code === 'forgotten');
+function quarantineMessage(parts: DepartureDeps): string {
+  const activeAlarms = alarmsOf(parts.shell.state);
+  const alarms = activeAlarms.map((each) =>
+    withMemberNames(parts, rewordAlarm(parts.options, each).message),
+  );
+  const isForgotten = activeAlarms.some(({ code }) => code === 'forgotten');
   return refusal('quarantined', 'leave', { detail: alarms.join('; '), isForgotten }).error.message;
 }
 
 /** Hands over this node's vote on the names of `durable=only` pools, and then its space. */
-function handOver(parts: DepartureNeeds): void {
+function handOver(parts: DepartureDeps): void {
   const { sharedNames, state, shell, events } = parts;
   sharedNames.leave(() => {
     // If this write fails, the next start only checks again that this node is no longer a voter.
@@ -325,31 +335,31 @@ function handOver(parts: DepartureNeeds): void {
  * Cancels this node's leave if all others have departed first, as when all leave at once. The name log keeps its last
  * voter, so the node has handed over nothing.
  */
-function stayIfLast(parts: DepartureNeeds): void {
+function stayIfLast(parts: DepartureDeps): void {
   const { sharedNames, state, departures, log } = parts;
   if (!sharedNames.isHandingOver || !isAlone(parts)) return;
   // If this write fails, the next start cancels the leave again.
   state.store.putNotes({ [leavingNote]: undefined });
-  sharedNames.stay();
-  departures.own = 'no';
+  sharedNames.cancelLeave();
+  departures.leaveState = 'no';
   log.warn({}, 'this host does not leave, because it has become the last host');
 }
 
 /** Resumes a `leave` that a stop or a crash interrupted. Returns true if the reducer may continue it at once. */
-export function resumeLeave(parts: DepartureNeeds): boolean {
+export function resumeLeave(parts: DepartureDeps): boolean {
   const { state, log, departures } = parts;
-  const noted = state.store.note(leavingNote);
-  if (!noted.ok || noted.value === undefined) return false;
+  const noteResult = state.store.note(leavingNote);
+  if (!noteResult.ok || noteResult.value === undefined) return false;
   log.info({}, 'resuming the leave that was ordered before this start');
-  departures.own = 'leaving';
-  const isVoting = noted.value === stillVoting;
+  departures.leaveState = 'leaving';
+  const isVoting = noteResult.value === stillVotingValue;
   if (isVoting) handOver(parts);
   else parts.sharedNames.leave();
   return !isVoting;
 }
 
 /** The waiting codes that can delay a `leave`. The others no longer matter to a leaving node. */
-const holdsUp: ReadonlySet<string> = new Set([
+const leaveBlockingCodes: ReadonlySet<string> = new Set([
   'leaving',
   'acknowledgement',
   'names',
@@ -359,15 +369,15 @@ const holdsUp: ReadonlySet<string> = new Set([
 ]);
 
 /** See `Agent.leaving`. */
-export function leaveReport(parts: DepartureNeeds): LeaveReport {
-  const { own } = parts.departures;
+export function leaveReport(parts: DepartureDeps): LeaveReport {
+  const { leaveState } = parts.departures;
   const durableField = parts.durable.bound.size > 0 &&
     hasHeir(parts) && { keepsDurable: true as const };
-  if (own !== 'leaving') return { state: own, waiting: [], ...durableField };
+  if (leaveState !== 'leaving') return { state: leaveState, waiting: [], ...durableField };
   if (parts.shell.state.quarantined)
-    return { state: 'quarantined', waiting: [], message: whyNotLeaving(parts) };
-  const waiting = statusOf(parts).waiting.filter(({ code }) => holdsUp.has(code));
-  return { state: own, waiting, ...durableField };
+    return { state: 'quarantined', waiting: [], message: quarantineMessage(parts) };
+  const waiting = statusOf(parts).waiting.filter(({ code }) => leaveBlockingCodes.has(code));
+  return { state: leaveState, waiting, ...durableField };
 }
 
 /**
@@ -375,24 +385,25 @@ export function leaveReport(parts: DepartureNeeds): LeaveReport {
  * of `findMember`.
  */
 function forceForget(
-  parts: DepartureNeeds,
+  parts: DepartureDeps,
   member: MemberId,
   now: boolean,
   { orders, allDestroyed }: Unsafe,
   releaseDurable?: number,
 ): Result<void> {
-  const own = orders.find((order) => order.member === member);
-  if (own === undefined) return notOrdered(orders[0]?.by);
+  const mainOrder = orders.find((order) => order.member === member);
+  if (mainOrder === undefined) return refuseUnauthorized(orders[0]?.by);
   for (const order of orders) {
     const found = findMember(parts, order.member);
     if (!found.ok) return found;
-    if (found.value !== order.member || !isForUs(parts, order)) return notOrdered(order.by);
+    if (found.value !== order.member || !isValidOrderForSelf(parts, order))
+      return refuseUnauthorized(order.by);
   }
   for (const each of orders) parts.departures.forgets.set(each.member, undefined);
-  const others = orders.filter((order) => order !== own);
+  const others = orders.filter((order) => order !== mainOrder);
   parts.shell.dispatch({
     type: 'giveUp',
-    orders: [own, ...others],
+    orders: [mainOrder, ...others],
     now,
     allDestroyed: allDestroyed === true,
     releaseDurable,
@@ -404,7 +415,7 @@ function forceForget(
  * True if the order names this node as heir and a current authority signed it. The ownership view also accepts the
  * orders of former authorities, but a new force-forget must not.
  */
-function isForUs({ env, state }: DepartureNeeds, order: GiveUpOrder): boolean {
+function isValidOrderForSelf({ env, state }: DepartureDeps, order: GiveUpOrder): boolean {
   const authorities = new Set(env.replica.admissions.authorities.current);
   const trust = { authorities, verify: env.verify };
   const { network } = state.store.identity;
@@ -412,7 +423,9 @@ function isForUs({ env, state }: DepartureNeeds, order: GiveUpOrder): boolean {
 }
 
 /** Returns the refusal `not-authority`, for an order that lacks a valid signature of an authority. */
-function notOrdered(by: string = 'that signed'): ReturnType<typeof refuse<'not-authority'>> {
+function refuseUnauthorized(
+  by: string = 'that signed',
+): ReturnType<typeof refuse<'not-authority'>> {
   return refuse(
     'not-authority',
     `The key ${by} is not an authority of this cluster, or signed a different order. Specify the ` +
@@ -425,7 +438,7 @@ const signatureBytes = 64;
 
 /** See `Agent.orderLeave`. */
 async function orderLeave(
-  parts: DepartureNeeds,
+  parts: DepartureDeps,
   text: string,
   suppliedOrder?: Order,
 ): Promise<Result<NamedMember>> {
@@ -435,8 +448,8 @@ async function orderLeave(
   const member = found.value;
   const { network } = state.store.identity;
   const order = suppliedOrder ?? signLeaveOrder(network, env.signer, member);
-  if (!isLeaveOrdered(network, trustOf(parts), member, order)) {
-    if (suppliedOrder !== undefined) return notOrdered(suppliedOrder.by);
+  if (!isLeaveOrdered(network, orderVerifier(parts), member, order)) {
+    if (suppliedOrder !== undefined) return refuseUnauthorized(suppliedOrder.by);
     return refuse(
       'not-authority',
       'Only an operator or an authority may order another host to leave: run this on an operator host, or specify an authority key with `authorityKey`. Nothing was changed.',
@@ -445,7 +458,7 @@ async function orderLeave(
   const name = env.replica.members.get(member)?.name ?? '';
   const count = knownDurableCount(parts.shell.state, env, member);
   if (count > 0 && !isDurableInheritable(env))
-    return wouldRelease(name || member, count, ' on that host');
+    return refuseDurableRelease(name || member, count, ' on that host');
   const bytes = Buffer.concat([order.signature, Buffer.from(order.by)]);
   if (await transport.orderLeave(member, bytes)) return ok({ member, name });
   return refuse(
@@ -455,19 +468,19 @@ async function orderLeave(
 }
 
 /** Handles an order to leave. Ignores one that has an unauthorized signer, or names another node. */
-export function obeyLeave(parts: DepartureNeeds, tasks: LeaveCallees, bytes: Uint8Array): void {
+export function handleLeaveOrder(parts: DepartureDeps, tasks: LeaveTasks, bytes: Uint8Array): void {
   const { state, log } = parts;
   const signature = bytes.subarray(0, signatureBytes);
   const order = { by: Buffer.from(bytes.subarray(signatureBytes)).toString(), signature };
   const { network } = state.store.identity;
-  if (!isLeaveOrdered(network, trustOf(parts), state.key.member, order)) {
+  if (!isLeaveOrdered(network, orderVerifier(parts), state.key.member, order)) {
     return log.warn({ by: order.by }, 'ignored a leave order from an unauthorized sender');
   }
-  const begun = leave(parts, tasks);
-  if (begun.ok) log.info({ by: order.by }, 'this host was ordered to leave');
+  const startResult = leave(parts, tasks);
+  if (startResult.ok) log.info({ by: order.by }, 'this host was ordered to leave');
   else
     log.warn(
       { by: order.by },
-      `this host was ordered to leave, but cannot: ${begun.error.message}`,
+      `this host was ordered to leave, but cannot: ${startResult.error.message}`,
     );
 }

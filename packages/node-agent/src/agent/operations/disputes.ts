@@ -12,13 +12,13 @@ import type {
 } from '../../contract/disputes.ts';
 import type { NamedMember } from '../../contract/members.ts';
 import type { Parts } from '../runtime/parts.ts';
-import { namedIn } from '../status/peers.ts';
+import { namedMember } from '../status/peers.ts';
 import { findMember } from './findMember.ts';
-import type { Binding } from './guard.ts';
+import type { MethodContext } from './guard.ts';
 import { checkAuthority } from './members.ts';
 
 /** Creates the agent's methods for disputes. */
-export function disputeMethods({ parts, guard }: Binding): DisputeMethods {
+export function disputeMethods({ parts, guard }: MethodContext): DisputeMethods {
   return {
     disputes: () => listDisputes(parts),
     planRuling: guard(planResolution, { against: 'a list of texts', writer: 'a text' }),
@@ -32,47 +32,49 @@ const maxReported = 1000;
 function listDisputes(parts: Parts): DisputesReport {
   const { view, rulings } = parts.env.replica;
   const disputes = view.disputes();
-  const waitsFor = rulings.waiting.flatMap(({ missing }) => missing);
-  const report = { total: disputes.length, waitsFor: namesOf(parts, waitsFor) };
+  const awaitedMembers = rulings.waiting.flatMap(({ missing }) => missing);
+  const report = { total: disputes.length, waitsFor: namesOf(parts, awaitedMembers) };
   if (disputes.length === 0) return { ...report, disputes: [] };
   const contenders = view.contenders(new Set());
-  const taken = parts.env.replica.taken();
+  const acceptedRecords = parts.env.replica.taken();
   const reported = disputes.slice(0, maxReported);
   return {
     ...report,
-    disputes: reported.map((dispute) => reportOf(parts, dispute, contenders, taken)),
+    disputes: reported.map((dispute) => disputeReport(parts, dispute, contenders, acceptedRecords)),
   };
 }
 
-function reportOf(
+function disputeReport(
   parts: Parts,
   { pool, prefix, signer, records }: Dispute,
   contenders: readonly Contender[],
-  taken: ReadonlySet<string>,
+  acceptedRecords: ReadonlySet<string>,
 ): DisputeReport {
-  const place = prefixOf(prefix);
-  const there = contenders.filter((each) => {
-    return each.pool === pool && overlaps(prefixOf(each.prefix), place);
+  const disputedPrefix = prefixOf(prefix);
+  const overlapping = contenders.filter((each) => {
+    return each.pool === pool && overlaps(prefixOf(each.prefix), disputedPrefix);
   });
-  const having = there.filter(({ record }) => taken.has(record)).map(({ owner }) => owner);
-  const otherRecipients = there
+  const holders = overlapping
+    .filter(({ record }) => acceptedRecords.has(record))
+    .map(({ owner }) => owner);
+  const otherRecipients = overlapping
     .map(({ owner }) => owner)
-    .filter((owner) => !having.includes(owner));
+    .filter((owner) => !holders.includes(owner));
   const alarm = parts.journal
-    .after(0)
+    .entriesAfter(0)
     .find((entry) => entry.records?.join() === records.join() && entry.isOver !== true);
   return {
     pool,
     prefix,
-    signer: namedIn(parts.env, signer),
-    taken: namesOf(parts, having),
+    signer: namedMember(parts.env, signer),
+    taken: namesOf(parts, holders),
     alsoGiven: namesOf(parts, otherRecipients),
     ...(alarm === undefined ? {} : { since: alarm.time }),
   };
 }
 
 function namesOf(parts: Parts, members: readonly MemberId[]): readonly NamedMember[] {
-  return [...new Set(members)].map((member) => namedIn(parts.env, member));
+  return [...new Set(members)].map((member) => namedMember(parts.env, member));
 }
 
 /** See `Agent.planResolution`. */
@@ -84,11 +86,11 @@ function planResolution(
   const { env, shell, state } = parts;
   const allowed = checkAuthority(env, writer);
   if (!allowed.ok) return allowed;
-  const against = new Set<MemberId>();
+  const losers = new Set<MemberId>();
   for (const text of yielding) {
     const found = findMember(parts, text);
     if (!found.ok && found.error.code !== 'self') return found;
-    against.add(found.ok ? found.value : state.key.member);
+    losers.add(found.ok ? found.value : state.key.member);
   }
   const disputes = env.replica.view.disputes().length;
   if (disputes === 0) {
@@ -97,7 +99,7 @@ function planResolution(
   const { network } = state.store.identity;
   const { rulings, undecided } = settlementOf(env.replica, {
     network,
-    against,
+    against: losers,
     isInReach: (member) =>
       member === state.key.member || shell.state.peers.get(member)?.connected === true,
   });
@@ -109,11 +111,11 @@ function planResolution(
       'Only the host that granted the disputed addresses still holds them. Forget that host first, so that another host owns them. Nothing was changed.',
     );
   }
-  const waitsFor = namesOf(
+  const awaitedMembers = namesOf(
     parts,
     rulings.flatMap(({ yields }) => yields),
   );
-  return ok({ rulings, disputes, waitsFor });
+  return ok({ rulings, disputes, waitsFor: awaitedMembers });
 }
 
 function refuseUndecided(
@@ -121,7 +123,7 @@ function refuseUndecided(
   [loser, winner]: readonly [Contender, Contender],
 ): Result<never> {
   const [one, other] = [loser.owner, winner.owner].map((member) => {
-    return namedIn(parts.env, member).name || member;
+    return namedMember(parts.env, member).name || member;
   });
   return refuse(
     'undecided',

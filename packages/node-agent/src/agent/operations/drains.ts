@@ -5,12 +5,12 @@ import { maxDrainMembers } from '@hedgerow/core/internal/drains';
 import type { DrainMethods, DrainReport, DrainRequest } from '../../contract/drains.ts';
 import type { Parts } from '../runtime/parts.ts';
 import { drainReport } from '../status/drains.ts';
-import type { Binding } from './guard.ts';
+import type { MethodContext } from './guard.ts';
 
-type Needs = Pick<Parts, 'env' | 'shell'>;
+type Dependencies = Pick<Parts, 'env' | 'shell'>;
 
 /** Creates the agent's methods for drains. */
-export function drainMethods({ parts, guard }: Binding): DrainMethods {
+export function drainMethods({ parts, guard }: MethodContext): DrainMethods {
   return {
     orderDrains: guard(orderDrains, { request: 'an object' }),
     drains: () => drainReport(parts),
@@ -26,7 +26,7 @@ function isIdList(list: unknown): boolean {
 }
 
 function orderDrains(
-  parts: Needs,
+  parts: Dependencies,
   { draining, cordoned = [], deleted }: DrainRequest,
 ): Result<DrainReport> {
   if (![draining, cordoned, deleted].every(isIdList))

@@ -32,30 +32,30 @@ import type {
 import { checkHolderName, labelOf } from '../../support/holderNames.ts';
 import { eachInTurns } from '../../support/turns.ts';
 import { checkLevel } from '../admission/levels.ts';
-import { placeIn } from '../runtime/assemble.ts';
+import { addressLocation } from '../runtime/assemble.ts';
 import type { Parts } from '../runtime/parts.ts';
 import type { Tasks } from '../runtime/tasks.ts';
-import { type ClaimNeeds, claimAddress } from './durableClaim.ts';
-import { type Binding, checkExactly, stopped } from './guard.ts';
+import { type ClaimDeps, claimAddress } from './durableClaim.ts';
+import { checkStrictOptions, type MethodContext, refuseStopped } from './guard.ts';
 
-type Needs = ClaimNeeds &
+type Dependencies = ClaimDeps &
   Pick<Parts, 'bootId' | 'departures' | 'durable' | 'env' | 'options' | 'pools' | 'shell'>;
 
 /** The tasks that these operations call. */
-type Callees = Pick<Tasks, 'durable' | 'lan'>;
+type TaskDependencies = Pick<Tasks, 'durable' | 'lan'>;
 
 type Outcome = Promise<Result<readonly DurableAllocation[]>>;
 
-/** The context of one durable operation. `until` waits for a condition, and resolves to false on a timeout. */
-interface Call {
-  readonly parts: Needs;
-  readonly tasks: Callees;
+/** The context of one durable operation. `waitUntil` waits for a condition, and resolves to false on a timeout. */
+interface CallContext {
+  readonly parts: Dependencies;
+  readonly tasks: TaskDependencies;
   readonly signal: AbortSignal;
-  until(condition: () => boolean, minWaitMs?: number): Promise<boolean>;
+  waitUntil(condition: () => boolean, minWaitMs?: number): Promise<boolean>;
 }
 
 /** A name's allocation in one pool. */
-interface Slot {
+interface PoolSlot {
   readonly id: string;
   readonly key: string;
   readonly pool: Pool;
@@ -79,48 +79,52 @@ export const selectorKinds: OptionKinds<DurableSelector> = {
   signal: 'an AbortSignal?',
 };
 
-const notReady =
+const notReadyMessage =
   'This host has not confirmed what it owns, or cannot reach a quorum of its guardians. Nothing was changed. "hedgerow status" shows why.';
-const leaving =
+const leavingMessage =
   'This host is leaving the cluster. Use another host; the list of addresses on all hosts shows which one has inherited a name.';
-const unconfirmed =
+const unconfirmedMessage =
   'The change is not stored yet, and may still take effect. Repeat the request; "hedgerow status" shows what this host waits for.';
 
 /** Creates the agent's methods for durable allocations. */
-export function durableMethods({ parts, ending }: Binding, tasks: Callees): DurableMethods {
+export function durableMethods(
+  { parts, stopSignal }: MethodContext,
+  tasks: TaskDependencies,
+): DurableMethods {
   async function run(
-    work: (call: Call) => Outcome,
+    work: (call: CallContext) => Outcome,
     {
       waitMs = defaultWaitMs,
-      signal: own = ending,
+      signal: callerSignal = stopSignal,
     }: Pick<DurableRequest, 'waitMs'> & Pick<DurableSelector, 'signal'> = {},
   ): Outcome {
     if (waitMs < 0) return refuse('bad-option', `\`waitMs\` must be 0 or more, not ${waitMs}.`);
-    const signal = AbortSignal.any([own, ending]);
-    const until: Call['until'] = (condition, minWaitMs = 0) =>
+    const signal = AbortSignal.any([callerSignal, stopSignal]);
+    const waitUntil: CallContext['waitUntil'] = (condition, minWaitMs = 0) =>
       tasks.durable.until(condition, Math.max(waitMs, minWaitMs), signal);
-    const outcome = await work({ parts, tasks, signal, until });
+    const outcome = await work({ parts, tasks, signal, waitUntil });
     if (outcome.ok || !signal.aborted) return outcome;
-    if (ending.aborted) return stopped();
+    if (stopSignal.aborted) return refuseStopped();
     return outcome.error.code === 'not-ready'
       ? refuse('aborted', 'The caller stopped waiting; nothing was allocated.')
       : outcome;
   }
   return {
     async allocateDurable(request) {
-      const optionsCheck = checkExactly(request, requestKinds);
+      const optionsCheck = checkStrictOptions(request, requestKinds);
       if (!optionsCheck.ok) return optionsCheck;
       // Without `waitMs`, retry as long as the node makes progress, which any write of its register shows.
-      for (let left = request.waitMs === undefined ? 11 : 0; ; left -= 1) {
+      for (let retriesLeft = request.waitMs === undefined ? 11 : 0; ; retriesLeft -= 1) {
         const { blocks } = parts.durable;
         const outcome = await run((call) => allocate(call, request), request);
-        const isLast = left === 0 || request.signal?.aborted || parts.durable.blocks === blocks;
+        const isLast =
+          retriesLeft === 0 || request.signal?.aborted || parts.durable.blocks === blocks;
         if (outcome.ok || isLast || !/unconfirmed|no-space/.test(outcome.error.code))
           return outcome;
       }
     },
     async releaseDurable(selector) {
-      const optionsCheck = checkExactly(selector, selectorKinds);
+      const optionsCheck = checkStrictOptions(selector, selectorKinds);
       return optionsCheck.ok ? run((call) => release(call, selector), selector) : optionsCheck;
     },
     listDurable: () => run(list),
@@ -142,32 +146,34 @@ export function durableMethods({ parts, ending }: Binding, tasks: Callees): Dura
   };
 }
 
-async function allocate(call: Call, request: DurableRequest): Outcome {
+async function allocate(call: CallContext, request: DurableRequest): Outcome {
   const { parts } = call;
   const { durable, shell } = parts;
-  const checked = slotsOf(parts, request);
+  const checked = parseSlots(parts, request);
   if (!checked.ok) return checked;
   const slots = checked.value.map((slot) => withInherited(parts, slot));
   const ids = slots.map(({ id }) => id);
   const isPossible = (): boolean =>
     ids.every((id) => durable.bound.has(id)) || hasConfirmedQuorum(shell.state);
-  return exclusively(call, ids, isPossible, async () => {
-    const named = durable.name(ids, request.name);
-    if (!named.ok && !ids.every((id) => durable.bound.has(id))) return named;
+  return runExclusively(call, ids, isPossible, async () => {
+    const nameStored = durable.name(ids, request.name);
+    if (!nameStored.ok && !ids.every((id) => durable.bound.has(id))) return nameStored;
     const claimed = await claimMissing(call, slots, request);
     if (!claimed.ok) return claimed;
     for (const binding of claimed.value) durable.change('bindDurable', binding);
-    if (request.adopt) forgetMachines(call, slots);
-    if (!(await untilStored(call, ids))) return refuse('unconfirmed', unconfirmed);
+    if (request.adopt) forgetForeignMachines(call, slots);
+    if (!(await untilStored(call, ids))) return refuse('unconfirmed', unconfirmedMessage);
     const bindings = ids.flatMap((id) => durable.bound.get(id) ?? []);
     if (bindings.length < ids.length || !mayChangeDurable(shell.state))
-      return refuse('unconfirmed', unconfirmed);
+      return refuse('unconfirmed', unconfirmedMessage);
     // Check the requested addresses again. While this call waited, the node may have inherited a different address for
     // the same name from a departed member.
-    const held = slots.map((slot) => checkHeld(parts, slot, request.name)).find((each) => !each.ok);
-    if (held?.ok === false) return held;
+    const heldCheck = slots
+      .map((slot) => checkHeld(parts, slot, request.name))
+      .find((each) => !each.ok);
+    if (heldCheck?.ok === false) return heldCheck;
     if (ids.every((id) => durable.reconcile(id)))
-      return ok(bindings.flatMap((each) => reportOf(parts, each)));
+      return ok(bindings.flatMap((each) => toAllocations(parts, each)));
     return refuse(
       'taken',
       `An address of ${JSON.stringify(request.name)} cannot be claimed: a container got it while this host was offline, or the run directory is not writable. See "hedgerow addr ls", or release the name and allocate it again.`,
@@ -176,14 +182,14 @@ async function allocate(call: Call, request: DurableRequest): Outcome {
 }
 
 /** Stops treating adopted devices as foreign machines, which would raise the alarm for a duplicate address. */
-function forgetMachines({ parts, tasks }: Call, slots: readonly Slot[]): void {
+function forgetForeignMachines({ parts, tasks }: CallContext, slots: readonly PoolSlot[]): void {
   for (const { text } of parts.findings.foreign.machines)
     if (slots.some(({ requested }) => requested.includes(text))) tasks.lan.forget(text);
 }
 
 /** Runs `work` once the register is confirmed, and no other call or write concerns these allocations. */
-async function exclusively(
-  { parts, tasks, until }: Call,
+async function runExclusively(
+  { parts, tasks, waitUntil }: CallContext,
   ids: readonly string[],
   isPossible: () => boolean,
   work: () => Outcome,
@@ -191,18 +197,20 @@ async function exclusively(
   const { durable, shell } = parts;
   const isBusy = (): boolean =>
     ids.some((id) => durable.claiming.has(id) || durable.pending.has(id));
-  const enter = (): boolean => {
+  const tryLock = (): boolean => {
     if (!mayChangeDurable(shell.state) || isBusy() || !isPossible()) return false;
     for (const id of ids) durable.claiming.add(id);
     return true;
   };
-  if (!(await until(enter)))
-    return isBusy() ? refuse('unconfirmed', unconfirmed) : refuse('not-ready', notReady);
+  if (!(await waitUntil(tryLock)))
+    return isBusy()
+      ? refuse('unconfirmed', unconfirmedMessage)
+      : refuse('not-ready', notReadyMessage);
   try {
     // Refuse the call once this node has begun to leave. An heir may already have its durable names, so this node can
     // neither confirm nor release them.
-    if (parts.departures.own !== 'no' && isDurableInheritable(parts.env))
-      return refuse('leaving', leaving);
+    if (parts.departures.leaveState !== 'no' && isDurableInheritable(parts.env))
+      return refuse('leaving', leavingMessage);
     return await work();
   } finally {
     for (const id of ids) {
@@ -213,14 +221,14 @@ async function exclusively(
   }
 }
 
-function untilStored({ parts, until }: Call, ids: readonly string[]): Promise<boolean> {
-  return until(() => !ids.some((id) => parts.durable.pending.has(id)), defaultWaitMs);
+function untilStored({ parts, waitUntil }: CallContext, ids: readonly string[]): Promise<boolean> {
+  return waitUntil(() => !ids.some((id) => parts.durable.pending.has(id)), defaultWaitMs);
 }
 
-function slotsOf(
-  parts: Needs,
+function parseSlots(
+  parts: Dependencies,
   { name, pools, requested = [] }: DurableRequest,
-): Result<readonly Slot[]> {
+): Result<readonly PoolSlot[]> {
   const checked = checkHolderName(name);
   if (!checked.ok) return checked;
   if (pools.length === 0 || new Set(pools).size < pools.length)
@@ -255,14 +263,18 @@ function slotsOf(
  * Selects which of a name's bindings in one pool the request refers to: the one with the requested address, or else the
  * first. A name has several only after an inheritance.
  */
-function withInherited({ durable }: Needs, slot: Slot): Slot {
+function withInherited({ durable }: Dependencies, slot: PoolSlot): PoolSlot {
   const all = durable.boundTo({ key: slot.key, pool: slot.pool.name });
   const chosen = all.find((each) => slot.requested.includes(addressOf(each))) ?? all[0];
   return chosen ? { ...slot, id: durableId(chosen), key: chosen.key } : slot;
 }
 
-/** Refuses with `held` if the durable name already has an address in the pool, and a different one is requested. */
-function checkHeld({ durable }: Needs, { id, pool, requested }: Slot, name: string): Result<void> {
+/** Refuses with `heldCheck` if the durable name already has an address in the pool, and a different one is requested. */
+function checkHeld(
+  { durable }: Dependencies,
+  { id, pool, requested }: PoolSlot,
+  name: string,
+): Result<void> {
   const bound = durable.bound.get(id);
   if (!bound || requested.every((each) => each === addressOf(bound))) return ok(undefined);
   return refuse(
@@ -272,44 +284,47 @@ function checkHeld({ durable }: Needs, { id, pool, requested }: Slot, name: stri
 }
 
 /**
- * Claims an address in each requested pool in which the name has none. Call it inside `exclusively`, whose final
+ * Claims an address in each requested pool in which the name has none. Call it inside `runExclusively`, whose final
  * recheck drops those claims after a refusal.
  */
 async function claimMissing(
-  { parts, signal, until }: Call,
-  slots: readonly Slot[],
+  { parts, signal, waitUntil }: CallContext,
+  slots: readonly PoolSlot[],
   request: DurableRequest,
 ): Promise<Result<readonly DurableBinding[]>> {
   const { name } = request;
   const claimed: DurableBinding[] = [];
   for (const slot of slots) {
     const { id, key, pool, requested } = slot;
-    const held = checkHeld(parts, slot, name);
-    if (!held.ok) return held;
+    const heldCheck = checkHeld(parts, slot, name);
+    if (!heldCheck.ok) return heldCheck;
     if (parts.durable.bound.has(id)) continue;
     // The slot is outdated if the name gained or lost an inherited address while this call waited.
     if (key !== durableKey(name) || withInherited(parts, slot).id !== id)
-      return refuse('unconfirmed', unconfirmed);
+      return refuse('unconfirmed', unconfirmedMessage);
     // Wait for all members to announce the required feature level. One that has just joined does so in a moment.
-    await until(() => checkLevel(parts, durableLevel, '').ok);
+    await waitUntil(() => checkLevel(parts, durableLevel, '').ok);
     const allowed = checkCapacity(parts, 1);
     if (!allowed.ok) return allowed;
     parts.durable.reconcile(id);
     const address = await claimAddress(parts, id, pool, { ...request, requested, signal });
     if (!address.ok) return address;
-    claimed.push(buildBinding(key, placeIn(pool, address.value)));
+    claimed.push(buildBinding(key, addressLocation(pool, address.value)));
   }
   // Check again, because other allocations or a `leave` may have begun while this call waited.
   const allowed = claimed.length === 0 ? ok(undefined) : checkCapacity(parts, claimed.length);
   return allowed.ok ? ok(claimed) : allowed;
 }
 
-function checkCapacity(parts: Needs, more: number): Result<void> {
+function checkCapacity(parts: Dependencies, extraCount: number): Result<void> {
   const { durable, shell, departures } = parts;
-  if (departures.own !== 'no')
+  if (departures.leaveState !== 'no')
     return refuse('leaving', 'This host is leaving the cluster. Allocate on another host.');
   const count = durable.bound.size + durable.pending.size;
-  if (count + more > maxDurable || estateWeight(shell.state.register.value.estate) >= maxHoldings)
+  if (
+    count + extraCount > maxDurable ||
+    estateWeight(shell.state.register.value.estate) >= maxHoldings
+  )
     return refuse(
       'limit',
       `This host has reached its limit, with ${count} durable addresses. Release some, or allocate on another host.`,
@@ -317,18 +332,21 @@ function checkCapacity(parts: Needs, more: number): Result<void> {
   return checkLevel(parts, durableLevel, 'A durable allocation');
 }
 
-async function release(call: Call, { name, pools: named, address }: DurableSelector): Outcome {
+async function release(
+  call: CallContext,
+  { name, pools: poolNames, address }: DurableSelector,
+): Outcome {
   const { parts } = call;
   const { durable, shell } = parts;
   if (name === undefined && address === undefined)
     return refuse('bad-option', 'Specify the name or the address to release.');
-  const pools = named ?? parts.pools.map((each) => each.name);
+  const pools = poolNames ?? parts.pools.map((each) => each.name);
   const parsed = address === undefined ? undefined : parseAddress(address);
   if (parsed?.ok === false) return refuse('bad-request', parsed.error.message);
-  const slots = slotsOf(parts, { name: name ?? 'any', pools });
+  const slots = parseSlots(parts, { name: name ?? 'any', pools });
   if (!slots.ok) return slots;
-  if (!(await call.until(() => mayChangeDurable(shell.state))))
-    return refuse('not-ready', notReady);
+  if (!(await call.waitUntil(() => mayChangeDurable(shell.state))))
+    return refuse('not-ready', notReadyMessage);
   const text = parsed && formatAddress(parsed.value);
   const matches = (each: DurableBinding): boolean =>
     pools.includes(each.pool) && (text === undefined || addressOf(each) === text);
@@ -338,31 +356,34 @@ async function release(call: Call, { name, pools: named, address }: DurableSelec
       ])
     : [...durable.bound.values()].filter(matches).map(durableId);
   const isPossible = (): boolean => hasConfirmedQuorum(shell.state);
-  return exclusively(call, ids, isPossible, async () => {
+  return runExclusively(call, ids, isPossible, async () => {
     const bindings = ids.flatMap((id) => durable.bound.get(id) ?? []).filter(matches);
-    const released = bindings.flatMap((each) => reportOf(parts, each));
+    const released = bindings.flatMap((each) => toAllocations(parts, each));
     for (const binding of bindings) durable.change('unbindDurable', binding);
-    if (!(await untilStored(call, ids))) return refuse('unconfirmed', unconfirmed);
+    if (!(await untilStored(call, ids))) return refuse('unconfirmed', unconfirmedMessage);
     for (const binding of bindings) durable.reconcile(durableId(binding));
     return ok(released);
   });
 }
 
 /** Lists all allocations, or those of one name. */
-async function list({ parts, until }: Call, name?: string): Outcome {
+async function list({ parts, waitUntil }: CallContext, name?: string): Outcome {
   const isKnown = (): boolean => mayChangeDurable(parts.shell.state) && !parts.durable.isRecovering;
-  if (!(await until(isKnown))) return refuse('not-ready', notReady);
+  if (!(await waitUntil(isKnown))) return refuse('not-ready', notReadyMessage);
   const all: DurableAllocation[] = [];
   const { bound, names } = parts.durable;
   const ids = [...bound.keys()].filter((id) => name === undefined || names.get(id) === name);
   await eachInTurns(
     ids.flatMap((id) => bound.get(id) ?? []),
-    (each) => all.push(...reportOf(parts, each)),
+    (each) => all.push(...toAllocations(parts, each)),
   );
   return ok(all);
 }
 
-function reportOf({ env, durable }: Needs, binding: DurableBinding): readonly DurableAllocation[] {
+function toAllocations(
+  { env, durable }: Dependencies,
+  binding: DurableBinding,
+): readonly DurableAllocation[] {
   const pool = env.replica.pools.current.get(binding.pool);
   if (pool === undefined) return [];
   const name = durable.names.get(durableId(binding));

@@ -15,9 +15,9 @@ import { chainsOf, checkChains } from '../../allocator/chains.ts';
 import type { DurableMethods, DurableRequest } from '../../contract/durable.ts';
 import type { Parts } from '../runtime/parts.ts';
 import { requestKinds } from './durable.ts';
-import { checkExactly } from './guard.ts';
+import { checkStrictOptions } from './guard.ts';
 
-type Needs = Pick<Parts, 'durable' | 'env' | 'options'>;
+type Dependencies = Pick<Parts, 'durable' | 'env' | 'options'>;
 type Outcome = ReturnType<DurableMethods['allocateDurable']>;
 
 /** One pool to try for an address. */
@@ -28,14 +28,14 @@ interface Candidate {
 }
 
 /** Adds the choice of pools to methods that allocate from exactly the pools they are given. */
-export function withPoolChoice(parts: Needs, methods: DurableMethods): DurableMethods {
+export function withPoolChoice(parts: Dependencies, methods: DurableMethods): DurableMethods {
   /**
    * The allocation in progress for each durable name. Calls for one name run in turn, because concurrent calls could
    * allocate from both a pool and its fallback.
    */
   const running = new Map<string, Outcome>();
   async function allocateDurable(request: DurableRequest): Outcome {
-    const optionsCheck = checkExactly(request, requestKinds);
+    const optionsCheck = checkStrictOptions(request, requestKinds);
     if (!optionsCheck.ok) return optionsCheck;
     const { name, pools, fallbackPools, adopt, requested = [], signal } = request;
     if (adopt && requested.length === 0)
@@ -48,54 +48,65 @@ export function withPoolChoice(parts: Needs, methods: DurableMethods): DurableMe
       await Promise.race([running.get(name), ...(signal ? [aborted(signal, request)] : [])]);
     if (signal?.aborted)
       return refuse('aborted', 'The caller stopped waiting; nothing was allocated.');
-    const call = choose(parts, methods, request).finally(() => running.delete(name));
+    const call = chooseAndAllocate(parts, methods, request).finally(() => running.delete(name));
     running.set(name, call);
     return call;
   }
   return { ...methods, allocateDurable };
 }
 
-async function choose(parts: Needs, methods: DurableMethods, request: DurableRequest): Outcome {
+async function chooseAndAllocate(
+  parts: Dependencies,
+  methods: DurableMethods,
+  request: DurableRequest,
+): Outcome {
   const { name, signal, requested = [] } = request;
-  const named = chainsOf(request);
-  if (!named.ok) return named;
+  const poolChains = chainsOf(request);
+  if (!poolChains.ok) return poolChains;
   // This lookup waits until the node has confirmed its register.
   const found = await methods.findDurable({
     name,
-    pools: [...new Set(named.value.flat())],
+    pools: [...new Set(poolChains.value.flat())],
     signal,
   });
   if (!found.ok) return found;
-  const own = new Set(found.value.allocations.map(({ pool }) => pool));
+  const boundPools = new Set(found.value.allocations.map(({ pool }) => pool));
   // Add the pools in which the name has a binding that `findDurable` did not return. An unconfirmed allocation may
   // still take effect, and a restored disk may have only the key of a binding, without its name.
-  for (const pool of named.value.flat()) {
+  for (const pool of poolChains.value.flat()) {
     const id = durableId({ key: durableKey(name), pool });
-    if (parts.durable.bound.has(id) || parts.durable.pending.has(id)) own.add(pool);
+    if (parts.durable.bound.has(id) || parts.durable.pending.has(id)) boundPools.add(pool);
   }
-  const all = named.value.map((chain) => chain.flatMap((pool) => describe(parts, pool, own)));
-  const here = chooseInZone(all, requested);
-  if (!here.ok) return refuse(here.error.code, `${here.error.message}: ${zoneAdvice}`);
-  const valid = checkChains(here.value.chains);
+  const all = poolChains.value.map((chain) =>
+    chain.flatMap((pool) => describePool(parts, pool, boundPools)),
+  );
+  const zoneChoice = chooseInZone(all, requested);
+  if (!zoneChoice.ok)
+    return refuse(zoneChoice.error.code, `${zoneChoice.error.message}: ${zoneAdvice}`);
+  const valid = checkChains(zoneChoice.value.chains);
   if (!valid.ok) return valid;
-  const inZone = { ...request, requested: here.value.requested };
+  const zoneRequest = { ...request, requested: zoneChoice.value.requested };
   const queues: Candidate[][] = [];
-  for (const chain of here.value.chains) {
-    const candidates = candidatesOf(chain, own, inZone);
+  for (const chain of zoneChoice.value.chains) {
+    const candidates = candidatesOf(chain, boundPools, zoneRequest);
     if (!candidates.ok) return candidates;
     queues.push(candidates.value);
   }
-  return tryInOrder(methods, inZone, queues);
+  return tryInOrder(methods, zoneRequest, queues);
 }
 
 /**
- * Describes the pool `name` for `chooseInZone`. A pool of another zone is marked to be skipped, unless it is in `own`,
+ * Describes the pool `name` for `chooseInZone`. A pool of another zone is marked to be skipped, unless it is in `boundPools`,
  * the pools in which the durable name already has an address.
  */
-function describe({ env, options }: Needs, name: string, own: ReadonlySet<string>): OpenPool[] {
+function describePool(
+  { env, options }: Dependencies,
+  name: string,
+  boundPools: ReadonlySet<string>,
+): OpenPool[] {
   const pool = env.replica.pools.current.get(name);
   if (pool === undefined) return [];
-  const isSkipped = !own.has(name) && !servesZone(pool, options.zone);
+  const isSkipped = !boundPools.has(name) && !servesZone(pool, options.zone);
   const outsideZone = { node: options.zone ?? '', pool: pool.zone ?? [] };
   return [
     {
@@ -109,26 +120,26 @@ function describe({ env, options }: Needs, name: string, own: ReadonlySet<string
 
 function candidatesOf(
   chain: readonly OpenPool[],
-  own: ReadonlySet<string>,
+  boundPools: ReadonlySet<string>,
   { name, requested = [] }: DurableRequest,
 ): Result<Candidate[]> {
   const addresses = requested.map(parseRequested).flatMap((each) => (each.ok ? each.value : []));
-  const [wanted, other] = chain.filter(({ prefix }) =>
+  const [requestedPool, other] = chain.filter(({ prefix }) =>
     addresses.some((each) => contains(prefix, each)),
   );
-  if (wanted && other)
+  if (requestedPool && other)
     return refuse(
       'taken',
-      `Addresses of both ${wanted.name} and ${other.name} are requested, but a pool and its fallbacks supply only one.`,
+      `Addresses of both ${requestedPool.name} and ${other.name} are requested, but a pool and its fallbacks supply only one.`,
     );
-  const held = chain.find((pool) => own.has(pool.name));
-  if (held && wanted && !own.has(wanted.name))
+  const boundPool = chain.find((pool) => boundPools.has(pool.name));
+  if (boundPool && requestedPool && !boundPools.has(requestedPool.name))
     return refuse(
       'held',
-      `${JSON.stringify(name)} already has an address in pool ${held.name}. Release it first; nothing was changed.`,
+      `${JSON.stringify(name)} already has an address in pool ${boundPool.name}. Release it first; nothing was changed.`,
     );
-  const only = wanted ?? held ?? (chain.length === 1 ? chain[0] : undefined);
-  if (only) return ok([{ pool: only.name }]);
+  const onlyPool = requestedPool ?? boundPool ?? (chain.length === 1 ? chain[0] : undefined);
+  if (onlyPool) return ok([{ pool: onlyPool.name }]);
   const names = chain.map((pool) => pool.name);
   return ok([
     ...names.map((pool) => ({ pool, fallbacks: names.filter((each) => each !== pool) })),
@@ -155,8 +166,8 @@ async function tryInOrder(
       ),
     });
     if (outcome.ok || outcome.error.code !== 'no-space') return outcome;
-    const full = 'pool' in outcome.error ? outcome.error.pool : undefined;
-    const queue = queues.find(([first]) => first?.pool === full);
+    const fullPool = 'pool' in outcome.error ? outcome.error.pool : undefined;
+    const queue = queues.find(([first]) => first?.pool === fullPool);
     if (queue === undefined || queue.length === 1) return outcome;
     queue.shift();
   }

@@ -8,24 +8,24 @@ import { allocate } from '../../allocator/allocate.ts';
 import { type AllocatorContext, nodeHost } from '../../allocator/ground.ts';
 import type { DurableRequest } from '../../contract/durable.ts';
 import { labelOf } from '../../support/holderNames.ts';
-import { placeOf } from '../runtime/assemble.ts';
+import { runLocation } from '../runtime/assemble.ts';
 import type { Parts } from '../runtime/parts.ts';
-import { type PoolSources, unavailableHere } from '../runtime/poolsHere.ts';
+import { type PoolSources, unavailableOnNode } from '../runtime/poolsHere.ts';
 import { adoptAdvice, needsAdoption } from './adoption.ts';
 
 /** The parts that `claimAddress` needs. */
-export type ClaimNeeds = PoolSources & Pick<Parts, 'bootId' | 'poolFiles'>;
+export type ClaimDeps = PoolSources & Pick<Parts, 'bootId' | 'poolFiles'>;
 
 /** Claims an address of `pool` for the allocation `id`. A refusal names the pool, so that the caller can try its fallback. */
 export async function claimAddress(
-  parts: ClaimNeeds,
+  parts: ClaimDeps,
   id: string,
   pool: Pool,
   { name, adopt = false, fallbackPools, ...request }: DurableRequest,
 ): Promise<Result<Address, Refusal & { readonly pool?: string }>> {
   const context: AllocatorContext = {
     host: { ...nodeHost, bootId: () => parts.bootId },
-    root: placeOf(parts).root,
+    root: runLocation(parts).root,
     network: durableNetwork,
     isDurable: true,
     isAdopting: adopt,
@@ -41,7 +41,7 @@ export async function claimAddress(
   if (allocated.ok) return parseAddress(allocated.value[0]?.address ?? '');
   const { code, message } = allocated.error;
   const mayAdopt =
-    !adopt && requested.ok && needsAdoption(pool, unavailableHere(parts, pool), requested.value);
+    !adopt && requested.ok && needsAdoption(pool, unavailableOnNode(parts, pool), requested.value);
   return {
     ok: false,
     error: { code, message: mayAdopt ? `${message}. ${adoptAdvice}` : message, pool: pool.name },
@@ -49,7 +49,7 @@ export async function claimAddress(
 }
 
 /** True if devices use every address of this address's block. The reducer does not open such a block. */
-function isBlockWithheld({ shell }: ClaimNeeds, pool: Pool, address: Address): boolean {
+function isBlockWithheld({ shell }: ClaimDeps, pool: Pool, address: Address): boolean {
   const withheld = shell.state.withheld?.get(pool.name) ?? [];
   return withheld.some((prefix) => prefix.length <= pool.blockLength && contains(prefix, address));
 }

@@ -9,8 +9,8 @@ import type { Row } from '../../support/durableFile/rows.ts';
 import { eachInTurns, sortInTurns } from '../../support/turns.ts';
 import type { Parts } from '../runtime/parts.ts';
 import { allPools } from '../runtime/poolKinds.ts';
-import { poolsNamed } from './durableRouting.ts';
-import { checkExactly } from './guard.ts';
+import { findPools } from './durableRouting.ts';
+import { checkStrictOptions } from './guard.ts';
 
 /** The options of an export. */
 export const exportKinds: OptionKinds<DurableExportOptions> = {
@@ -27,7 +27,7 @@ export async function exportFile(
   agent: DurableMethods,
   options: DurableExportOptions,
 ): Promise<Result<string>> {
-  const optionsCheck = checkExactly(options, exportKinds);
+  const optionsCheck = checkStrictOptions(options, exportKinds);
   if (!optionsCheck.ok) return optionsCheck;
   const { format = 'json' } = options;
   if (format !== 'json' && format !== 'csv')
@@ -64,8 +64,8 @@ function withDefinitions(
 function discardedRows(parts: Parts, { pools }: DurableExportOptions): Result<readonly Row[]> {
   const discarded = [...parts.sharedNames.discarded, ...(parts.reports.archived?.names ?? [])];
   if (pools === undefined) return ok(discarded);
-  const known = poolsNamed(parts, pools);
-  return known.ok ? ok(discarded.filter(({ pool }) => pools.includes(pool))) : known;
+  const poolCheck = findPools(parts, pools);
+  return poolCheck.ok ? ok(discarded.filter(({ pool }) => pools.includes(pool))) : poolCheck;
 }
 
 async function currentRows(

@@ -17,19 +17,19 @@ import { nextTurn } from '../../support/turns.ts';
 import type { Parts } from '../runtime/parts.ts';
 import { allPools, durablePools } from '../runtime/poolKinds.ts';
 import { exportFile } from './durableExport.ts';
-import { poolsNamed } from './durableRouting.ts';
-import { type Binding, checkExactly } from './guard.ts';
+import { findPools } from './durableRouting.ts';
+import { checkStrictOptions, type MethodContext } from './guard.ts';
 import { type ClusterQueries, findObstacles } from './importObstacles.ts';
-import { type Addition, type Existing, planImport } from './importPlan.ts';
+import { type ExistingAllocations, type ImportAddition, planImport } from './importPlan.ts';
 import { checkDefinitions } from './importPools.ts';
-import { type Content, type Imported, withRecovery } from './importRecovery.ts';
-import { change } from './sharedNames.ts';
+import { type ImportContent, type ImportResult, withRecovery } from './importRecovery.ts';
+import { submitCommand } from './sharedNames.ts';
 
-type Callees = DurableMethods & ClusterQueries;
+type AgentMethods = DurableMethods & ClusterQueries;
 
 interface Context {
   readonly parts: Parts;
-  readonly agent: Callees;
+  readonly agent: AgentMethods;
   readonly options: DurableImportOptions;
 }
 
@@ -52,39 +52,42 @@ const columnKinds: OptionKinds<Columns> = {
 };
 
 /** How many conflicts the message of a refusal lists. */
-const listedConflicts = 10_000;
+const maxListedConflicts = 10_000;
 /**
  * How many rows an import allocates at once, so that they share a quorum write. Ordinary pools get smaller batches than
  * `durable=only` pools, because their allocations also write files, which blocks the event loop.
  */
 const batchSizes = { only: 256, ordinary: 32 };
 /** How long one row may wait. An idle block of another node moves only after its cooldown, which is 30 s by default. */
-const waitMs = 60_000;
+const rowTimeoutMs = 60_000;
 
 /** Creates the agent's methods for files of durable allocations. */
-export function durableFileMethods({ parts }: Binding, agent: Callees): DurableFileMethods {
+export function durableFileMethods(
+  { parts }: MethodContext,
+  agent: AgentMethods,
+): DurableFileMethods {
   return {
     exportDurable: (options = {}) => exportFile(parts, agent, options),
     importDurable: (data, options = {}) => importFile({ parts, agent, options }, data),
   };
 }
 
-async function importFile(context: Context, data: string | Uint8Array): Imported {
+async function importFile(context: Context, data: string | Uint8Array): ImportResult {
   const { parts, options } = context;
-  const optionsCheck = checkExactly(options, importKinds);
+  const optionsCheck = checkStrictOptions(options, importKinds);
   if (!optionsCheck.ok) return optionsCheck;
   const { columns = {}, encoding } = options;
-  const chosen = checkExactly(columns, columnKinds);
-  if (!chosen.ok) return chosen;
+  const columnsCheck = checkStrictOptions(columns, columnKinds);
+  if (!columnsCheck.ok) return columnsCheck;
   if (typeof data !== 'string' && !(data instanceof Uint8Array))
     return refuse('bad-option', 'Pass the content of the file, as a string or as bytes.');
-  const pools = options.pools ? poolsNamed(parts, options.pools) : ok(allPools(parts));
+  const pools = options.pools ? findPools(parts, options.pools) : ok(allPools(parts));
   if (!pools.ok) return pools;
   const rows = await parseFile(data, encoding, { columns, capacity: capacityOf(pools.value) });
   if (!rows.ok) return rows;
   const content = { rows: rows.value, pools: pools.value };
-  const defined = checkDefinitions(parts, content);
-  if (!defined.ok) return defined;
+  const definitionsCheck = checkDefinitions(parts, content);
+  if (!definitionsCheck.ok) return definitionsCheck;
   return withRecovery(parts, content, options, () => importRows(context, content));
 }
 
@@ -94,7 +97,7 @@ function capacityOf(pools: readonly Pool[]): number {
   return shared * maxNames + (shared < pools.length ? maxDurable : 0);
 }
 
-async function importRows(context: Context, { rows, pools }: Content): Imported {
+async function importRows(context: Context, { rows, pools }: ImportContent): ImportResult {
   const existing = await readExisting(context, pools);
   if (!existing.ok) return existing;
   const { additions, unchanged, conflicts } = await planImport(rows, pools, existing.value);
@@ -102,22 +105,22 @@ async function importRows(context: Context, { rows, pools }: Content): Imported 
   if (!obstacles.ok) return obstacles;
   const all = [...conflicts, ...obstacles.value];
   if (all.length > 0) return refuseConflicts(all);
-  const done = context.options.dryRun ? ok(undefined) : await allocateAll(context, additions);
-  return done.ok ? ok({ added: additions.length, unchanged }) : done;
+  const result = context.options.dryRun ? ok(undefined) : await allocateAll(context, additions);
+  return result.ok ? ok({ added: additions.length, unchanged }) : result;
 }
 
 async function readExisting(
   { parts, agent, options: { signal } }: Context,
   pools: readonly Pool[],
-): Promise<Result<Existing>> {
-  const ordinary = pools.flatMap(({ name, durable }) => (durable ? [] : name));
+): Promise<Result<ExistingAllocations>> {
+  const containerPoolNames = pools.flatMap(({ name, durable }) => (durable ? [] : name));
   const found =
-    ordinary.length > 0
-      ? await agent.findDurable({ pools: ordinary, signal })
+    containerPoolNames.length > 0
+      ? await agent.findDurable({ pools: containerPoolNames, signal })
       : ok({ allocations: [] });
   if (!found.ok) return found;
   const own = found.value.allocations;
-  if (ordinary.length === pools.length) return ok({ own, shared: [] });
+  if (containerPoolNames.length === pools.length) return ok({ own, shared: [] });
   const read = await parts.sharedNames.call({ type: 'read' }, { signal });
   if (!read.ok) return read;
   // Include the pools that the import omits, because a name has one value in all of them.
@@ -127,13 +130,13 @@ async function readExisting(
 
 function refuseConflicts(found: readonly DurableConflict[]): Result<never, DurableImportRefusal> {
   const conflicts = found.toSorted((one, other) => one.row - other.row);
-  const unlisted = conflicts.length - listedConflicts;
+  const unlistedCount = conflicts.length - maxListedConflicts;
   const message = [
     `${plural(conflicts.length, 'row')} cannot be imported. Nothing was changed. Resolve each conflict, or remove its row:`,
     ...conflicts
-      .slice(0, listedConflicts)
+      .slice(0, maxListedConflicts)
       .map(({ row, name, message }) => escapeInvisible(`  row ${row}, "${name}": ${message}`)),
-    ...(unlisted > 0 ? [`  and ${unlisted} more`] : []),
+    ...(unlistedCount > 0 ? [`  and ${unlistedCount} more`] : []),
   ].join('\n');
   return { ok: false, error: { code: 'conflict', message, conflicts } };
 }
@@ -141,7 +144,7 @@ function refuseConflicts(found: readonly DurableConflict[]): Result<never, Durab
 /** Allocates in batches, and stops after the first batch with a refusal. */
 async function allocateAll(
   context: Context,
-  additions: readonly Addition[],
+  additions: readonly ImportAddition[],
 ): Promise<Result<void>> {
   const size = batchSizes[additions.every(({ pool }) => pool.durable) ? 'only' : 'ordinary'];
   for (let at = 0; at < additions.length; at += size) {
@@ -150,10 +153,10 @@ async function allocateAll(
     const outcomes = await Promise.all(batch.map((each) => allocateOne(context, each)));
     const failed = outcomes.find((outcome) => !outcome.ok);
     if (failed === undefined) continue;
-    const done = at + outcomes.filter((outcome) => outcome.ok).length;
+    const importedCount = at + outcomes.filter((outcome) => outcome.ok).length;
     return refuse(
       failed.error.code,
-      `The import stopped after ${done} of ${plural(additions.length, 'new address')}; repeat it to continue. Row ${batch[outcomes.indexOf(failed)]?.row} failed: ${failed.error.message}`,
+      `The import stopped after ${importedCount} of ${plural(additions.length, 'new address')}; repeat it to continue. Row ${batch[outcomes.indexOf(failed)]?.row} failed: ${failed.error.message}`,
     );
   }
   return ok(undefined);
@@ -161,13 +164,13 @@ async function allocateAll(
 
 function allocateOne(
   { parts, agent, options: { adopt = false, signal } }: Context,
-  { name, pool, address, value }: Addition,
+  { name, pool, address, value }: ImportAddition,
 ): Promise<Result<unknown>> {
-  const waitOptions = { waitMs, ...(signal && { signal }) };
+  const waitOptions = { waitMs: rowTimeoutMs, ...(signal && { signal }) };
   const pools = [pool.name];
   if (!pool.durable)
     return agent.allocateDurable({ ...waitOptions, adopt, name, pools, requested: [address] });
   // Go straight to the name log, so that no second check can refuse a row that the dry run accepts.
   const requests = [{ name, pools, address, value, isAdopted: adopt }];
-  return change(parts, { type: 'allocate', requests }, waitOptions);
+  return submitCommand(parts, { type: 'allocate', requests }, waitOptions);
 }

@@ -17,29 +17,29 @@ import type { Parts } from '../runtime/parts.ts';
 import { allPools, durablePools } from '../runtime/poolKinds.ts';
 import { releaseAtRevision } from './conditionalRelease.ts';
 import { requestKinds, selectorKinds } from './durable.ts';
-import { type Binding, checkExactly } from './guard.ts';
+import { checkStrictOptions, type MethodContext } from './guard.ts';
 import { allocateShared, findShared, releaseShared, type SharedQuery } from './sharedNames.ts';
 import { updateShared } from './sharedUpdate.ts';
 
-type Needs = Pick<Parts, 'env' | 'pools' | 'shell' | 'sharedNames'>;
+type Dependencies = Pick<Parts, 'env' | 'pools' | 'shell' | 'sharedNames'>;
 type Outcome = Promise<Result<readonly DurableAllocation[]>>;
 
 const queryKinds: OptionKinds<DurableQuery> = { ...selectorKinds, allowStale: 'true or false?' };
 const releaseKinds: OptionKinds<DurableRelease> = { ...selectorKinds, ifRevision: 'a number?' };
 
-const eachOnce = refuse('bad-option', 'Name at least one pool, and each only once.');
-const noValues = refuse(
+const badPoolListRefusal = refuse('bad-option', 'Name at least one pool, and each only once.');
+const noValuesRefusal = refuse(
   'bad-option',
   'Only a durable=only pool stores values. Use such a pool, or omit `value`.',
 );
-const noRevisions = refuse(
+const noRevisionsRefusal = refuse(
   'bad-option',
   'Only names in durable=only pools have revisions. Select only such pools, or omit `ifRevision`.',
 );
 
 /** Extends `local`, the methods for ordinary pools, to `durable=only` pools. */
 export function withSharedNames(
-  { parts }: Binding,
+  { parts }: MethodContext,
   local: DurableMethods,
 ): DurableMethods & DurableUpdateMethods {
   return {
@@ -63,23 +63,27 @@ export function withSharedNames(
   };
 }
 
-async function allocate(parts: Needs, local: DurableMethods, request: DurableRequest): Outcome {
-  const optionsCheck = checkExactly(request, requestKinds);
+async function allocate(
+  parts: Dependencies,
+  local: DurableMethods,
+  request: DurableRequest,
+): Outcome {
+  const optionsCheck = checkStrictOptions(request, requestKinds);
   if (!optionsCheck.ok) return optionsCheck;
-  const named = chainsOf(request);
-  if (!named.ok) return named;
-  const chains = named.value;
-  const pools = poolsNamed(parts, [...new Set(chains.flat())]);
+  const parsedChains = chainsOf(request);
+  if (!parsedChains.ok) return parsedChains;
+  const chains = parsedChains.value;
+  const pools = findPools(parts, [...new Set(chains.flat())]);
   if (!pools.ok) return pools;
   if (!pools.value.some((pool) => pool.durable))
-    return request.value === undefined ? local.allocateDurable(request) : noValues;
-  const ordinary = pools.value.find((pool) => !pool.durable);
-  if (ordinary !== undefined)
+    return request.value === undefined ? local.allocateDurable(request) : noValuesRefusal;
+  const containerPool = pools.value.find((pool) => !pool.durable);
+  if (containerPool !== undefined)
     return refuse(
       'bad-option',
-      `Pool ${ordinary.name} keeps its names per host, so it cannot share a request with a durable=only pool. Make one request for each kind.`,
+      `Pool ${containerPool.name} keeps its names per host, so it cannot share a request with a durable=only pool. Make one request for each kind.`,
     );
-  if (pools.value.length < chains.flat().length) return eachOnce;
+  if (pools.value.length < chains.flat().length) return badPoolListRefusal;
   const { name, waitMs = 0, adopt, requested = [] } = request;
   if (adopt && requested.length === 0)
     return refuse('bad-option', '`adopt` needs the address that the device uses.');
@@ -91,18 +95,22 @@ async function allocate(parts: Needs, local: DurableMethods, request: DurableReq
   return allocateShared(parts, request, chains.map(poolsOf));
 }
 
-async function release(parts: Needs, local: DurableMethods, request: DurableRelease): Outcome {
-  const optionsCheck = checkExactly(request, releaseKinds);
+async function release(
+  parts: Dependencies,
+  local: DurableMethods,
+  request: DurableRelease,
+): Outcome {
+  const optionsCheck = checkStrictOptions(request, releaseKinds);
   if (!optionsCheck.ok) return optionsCheck;
   const { ifRevision, ...selector } = request;
-  const split = byKind(parts, selector);
+  const split = splitByPoolKind(parts, selector);
   if (!split.ok) return split;
   const { shared, own } = split.value;
   if (selector.name === undefined && selector.address === undefined)
     return refuse('bad-option', 'Specify the name or the address to release.');
   if (ifRevision !== undefined) {
-    const namesOrdinaryPool = selector.pools !== undefined && own.pools.length > 0;
-    if (namesOrdinaryPool || shared.pools.length === 0) return noRevisions;
+    const selectsContainerPool = selector.pools !== undefined && own.pools.length > 0;
+    if (selectsContainerPool || shared.pools.length === 0) return noRevisionsRefusal;
     return releaseAtRevision(parts, shared, ifRevision);
   }
   const first = shared.pools.length > 0 ? await releaseShared(parts, shared) : ok([]);
@@ -117,12 +125,12 @@ async function release(parts: Needs, local: DurableMethods, request: DurableRele
 }
 
 async function find(
-  parts: Needs,
+  parts: Dependencies,
   local: DurableMethods,
   query: DurableQuery,
 ): Promise<Result<DurableList>> {
-  const optionsCheck = checkExactly(query, queryKinds);
-  const split = optionsCheck.ok ? byKind(parts, query) : optionsCheck;
+  const optionsCheck = checkStrictOptions(query, queryKinds);
+  const split = optionsCheck.ok ? splitByPoolKind(parts, query) : optionsCheck;
   if (!split.ok) return split;
   const { shared, own } = split.value;
   if (own.pools.length === 0) return findShared(parts, shared);
@@ -136,26 +144,29 @@ async function find(
 }
 
 /** Validates a query, and divides it into one for the `durable=only` pools and one for the others. */
-function byKind(parts: Needs, query: DurableQuery): Result<Record<'shared' | 'own', SharedQuery>> {
+function splitByPoolKind(
+  parts: Dependencies,
+  query: DurableQuery,
+): Result<Record<'shared' | 'own', SharedQuery>> {
   const name = query.name === undefined ? undefined : checkHolderName(query.name);
   if (name?.ok === false) return name;
   const parsed = query.address === undefined ? undefined : parseAddress(query.address);
   if (parsed?.ok === false) return refuse('bad-request', parsed.error.message);
   const pools = query.pools
-    ? poolsNamed(parts, query.pools)
+    ? findPools(parts, query.pools)
     : ok([...durablePools(parts), ...parts.pools]);
   if (!pools.ok) return pools;
-  const ofKind = (durable: Pool['durable']): SharedQuery => ({
+  const queryForKind = (durable: Pool['durable']): SharedQuery => ({
     ...query,
     address: parsed && formatAddress(parsed.value),
     pools: pools.value.filter((pool) => pool.durable === durable).map((pool) => pool.name),
   });
-  return ok({ shared: ofKind('only'), own: ofKind(undefined) });
+  return ok({ shared: queryForKind('only'), own: queryForKind(undefined) });
 }
 
 /** Finds the pools with these names. Codes: `bad-option`, `unknown-pool`. */
-export function poolsNamed(parts: Needs, names: readonly string[]): Result<readonly Pool[]> {
-  if (names.length === 0 || new Set(names).size < names.length) return eachOnce;
+export function findPools(parts: Dependencies, names: readonly string[]): Result<readonly Pool[]> {
+  if (names.length === 0 || new Set(names).size < names.length) return badPoolListRefusal;
   const all = allPools(parts);
   const pools: Pool[] = [];
   for (const name of names) {

@@ -8,7 +8,7 @@ import { shortId } from '../../support/text.ts';
 const maxListed = 8;
 
 /** The parts of an agent that the lookup of a member reads. */
-interface Known {
+interface LookupContext {
   readonly state: { readonly key: { readonly member: MemberId } };
   readonly env: {
     readonly replica: Pick<Replica, 'members'> & {
@@ -22,44 +22,44 @@ interface Known {
  * Lists the member ids that `text` may refer to, including members that never announced themselves. A retired member,
  * or one that was revoked before it announced itself, is included only if `text` is its whole id.
  */
-function idsOf(
-  { members, admissions, registers }: Known['env']['replica'],
+function candidateIds(
+  { members, admissions, registers }: LookupContext['env']['replica'],
   text: string,
 ): MemberId[] {
-  const silent = admissions.wasAdmitted(text) || registers.isGone(text) ? [text] : [];
-  return [...new Set([...members.keys(), ...admissions.members(), ...silent])].sort();
+  const unannounced = admissions.wasAdmitted(text) || registers.isGone(text) ? [text] : [];
+  return [...new Set([...members.keys(), ...admissions.members(), ...unannounced])].sort();
 }
 
 /**
  * Finds a member by its id, its name, or a unique prefix of its id. A name matches a departed member only if no current
  * member has it. Codes: `unknown-member`, `ambiguous`, `self`.
  */
-export function findMember({ env, state }: Known, text: string): Result<MemberId> {
+export function findMember({ env, state }: LookupContext, text: string): Result<MemberId> {
   const { members, registers } = env.replica;
-  const ids = idsOf(env.replica, text);
+  const ids = candidateIds(env.replica, text);
   const named = ids.filter((member) => members.get(member)?.name === text && text !== '');
-  const living = named.filter((member) => !registers.isGone(member));
-  const started = ids.filter((member) => text !== '' && member.startsWith(text));
-  const found = [ids.filter((member) => member === text), living, named, started].find(
+  const current = named.filter((member) => !registers.isGone(member));
+  const prefixMatches = ids.filter((member) => text !== '' && member.startsWith(text));
+  const found = [ids.filter((member) => member === text), current, named, prefixMatches].find(
     (each) => each.length > 0,
   );
-  const [first, ...more] = found ?? [];
-  const described = (some: readonly MemberId[]): string =>
-    some
+  const [first, ...otherMatches] = found ?? [];
+  const describeMembers = (memberIds: readonly MemberId[]): string =>
+    memberIds
       .slice(0, maxListed)
       .map((member) => `${members.get(member)?.name || '?'} (${shortId(member)})`)
-      .join(', ') + (some.length > maxListed ? ', ...' : '');
+      .join(', ') + (memberIds.length > maxListed ? ', ...' : '');
   if (first === undefined) {
     const others = ids.filter((member) => member !== state.key.member);
     return refuse(
       'unknown-member',
-      `No host has the name or id prefix "${text}". Known hosts: ${described(others) || 'none besides this one'}.`,
+      `No host has the name or id prefix "${text}". Known hosts: ${describeMembers(others) || 'none besides this one'}.`,
     );
   }
-  if (more.length > 0) {
+  if (otherMatches.length > 0) {
     return refuse(
       'ambiguous',
-      `"${text}" is ambiguous: it matches ${described(found ?? [])}. Specify more of the id; nothing was changed.`,
+      `"${text}" is ambiguous: it matches ${describeMembers(found ?? [])}. Specify more of the id; nothing was changed.`,
     );
   }
   if (first !== state.key.member) return ok(first);

@@ -3,7 +3,7 @@
 import { checkOptions, ok, type Result, refuse } from '@hedgerow/core';
 import type { Agent } from '../../contract/agent.ts';
 import { warnOfUnknown } from '../../support/unknownOptions.ts';
-import type { Outlet } from '../runtime/outlet.ts';
+import type { EventBuffer } from '../runtime/outlet.ts';
 import { withRanges } from '../runtime/ownRanges.ts';
 import type { Parts } from '../runtime/parts.ts';
 import { isAllocatingState, servesUnconfirmed } from '../status/readiness.ts';
@@ -17,7 +17,7 @@ import { durableMethods } from './durable.ts';
 import { withPoolChoice } from './durableChoice.ts';
 import { durableFileMethods } from './durableFiles.ts';
 import { withSharedNames } from './durableRouting.ts';
-import { createBinding, stopped } from './guard.ts';
+import { createMethodContext, refuseStopped } from './guard.ts';
 import { memberMethods } from './members.ts';
 import { migrationMethods } from './migrations.ts';
 import { poolMethods } from './pools.ts';
@@ -26,47 +26,51 @@ import { statusMethods } from './status.ts';
 import { tokenMethods } from './tokens.ts';
 
 /** What `createAgent` returns. */
-export function agentHandle(parts: Parts, { on, off }: Outlet, stop: () => Promise<void>): Agent {
-  const ending = new AbortController();
-  const binding = createBinding(parts, ending.signal);
+export function agentHandle(
+  parts: Parts,
+  { on, off }: EventBuffer,
+  stop: () => Promise<void>,
+): Agent {
+  const stopController = new AbortController();
+  const context = createMethodContext(parts, stopController.signal);
   let stopping: Promise<void> | undefined;
-  const end = (): Promise<void> => {
-    ending.abort();
+  const stopOnce = (): Promise<void> => {
+    stopController.abort();
     stopping ??= stop();
     return stopping;
   };
-  const clusterView = clusterViewMethods(binding, parts.tasks);
-  const perNode = withPoolChoice(parts, durableMethods(binding, parts.tasks));
-  const durable = withSharedNames(binding, perNode);
+  const clusterView = clusterViewMethods(context, parts.tasks);
+  const perNodeMethods = withPoolChoice(parts, durableMethods(context, parts.tasks));
+  const durable = withSharedNames(context, perNodeMethods);
   const agent: Agent = {
     member: parts.state.key.member,
     network: parts.state.store.identity.network,
     listening: parts.transport.addresses(),
-    ...statusMethods(binding),
-    ...addressMethods(binding, parts.tasks),
+    ...statusMethods(context),
+    ...addressMethods(context, parts.tasks),
     ...clusterView,
     ...durable,
-    ...durableFileMethods(binding, { ...durable, ...clusterView }),
-    ...tokenMethods(binding),
-    ...reconnectMethods(binding, parts.tasks),
-    ...memberMethods(binding),
-    ...poolMethods(binding),
-    ...migrationMethods(binding),
-    ...disputeMethods(binding),
-    ...checkpointMethods(binding),
-    ...drainMethods(binding),
-    ...departureMethods(binding, parts.tasks),
+    ...durableFileMethods(context, { ...durable, ...clusterView }),
+    ...tokenMethods(context),
+    ...reconnectMethods(context, parts.tasks),
+    ...memberMethods(context),
+    ...poolMethods(context),
+    ...migrationMethods(context),
+    ...disputeMethods(context),
+    ...checkpointMethods(context),
+    ...drainMethods(context),
+    ...departureMethods(context, parts.tasks),
     untilReady: async (options = {}) => {
       const optionsCheck = checkOptions(options, { signal: 'an AbortSignal?' });
       warnOfUnknown('untilReady', options, ['signal']);
       return optionsCheck.ok
-        ? untilReady(parts, agent, ending.signal, optionsCheck.value.signal)
+        ? untilReady(parts, agent, stopController.signal, optionsCheck.value.signal)
         : optionsCheck;
     },
     on,
     off,
-    stop: end,
-    [Symbol.asyncDispose]: end,
+    stop: stopOnce,
+    [Symbol.asyncDispose]: stopOnce,
   };
   return withRanges(agent, parts.ranges);
 }
@@ -74,31 +78,31 @@ export function agentHandle(parts: Parts, { on, off }: Outlet, stop: () => Promi
 /** How often `untilReady` looks for the one case that has no event, in milliseconds. */
 const pollMs = 250;
 
-/** See `Agent.untilReady`. `ending`: aborted when the agent stops. */
+/** See `Agent.untilReady`. `stopSignal`: aborted when the agent stops. */
 function untilReady(
   parts: Parts,
   agent: Pick<Agent, 'status' | 'on' | 'off'>,
-  ending: AbortSignal,
-  signal: AbortSignal = ending,
+  stopSignal: AbortSignal,
+  signal: AbortSignal = stopSignal,
 ): Promise<Result<void>> {
   return new Promise((resolve) => {
-    const end = (result: Result<void>): void => {
+    const finish = (result: Result<void>): void => {
       clearInterval(timer);
       agent.off('ready', onReady);
-      for (const each of [ending, signal]) each.removeEventListener('abort', onAbort);
+      for (const each of [stopSignal, signal]) each.removeEventListener('abort', onAbort);
       resolve(result);
     };
-    const onReady = (): void => end(ok(undefined));
+    const onReady = (): void => finish(ok(undefined));
     const onAbort = (): void =>
-      end(
-        ending.aborted
-          ? stopped()
+      finish(
+        stopSignal.aborted
+          ? refuseStopped()
           : refuse('aborted', 'The caller aborted the wait for this host to become ready.'),
       );
     const timer = setInterval(() => servesUnconfirmed(parts) && onReady(), pollMs);
-    if (ending.aborted || signal.aborted) return onAbort();
+    if (stopSignal.aborted || signal.aborted) return onAbort();
     if (isAllocatingState(agent.status().state)) return onReady();
     agent.on('ready', onReady);
-    for (const each of [ending, signal]) each.addEventListener('abort', onAbort);
+    for (const each of [stopSignal, signal]) each.addEventListener('abort', onAbort);
   });
 }

@@ -12,14 +12,14 @@ import { missingText } from '../../contract/clusterWords.ts';
 import type { DurableConflict, DurableImportOptions } from '../../contract/durableFiles.ts';
 import { nameOrId } from '../../support/text.ts';
 import { eachInTurns } from '../../support/turns.ts';
-import { placeIn } from '../runtime/assemble.ts';
+import { addressLocation } from '../runtime/assemble.ts';
 import type { Parts } from '../runtime/parts.ts';
 import { durablePools } from '../runtime/poolKinds.ts';
-import { unavailableHere } from '../runtime/poolsHere.ts';
-import type { Unavailable } from '../runtime/unavailable.ts';
+import { unavailableOnNode } from '../runtime/poolsHere.ts';
+import type { UnavailablePrefix } from '../runtime/unavailable.ts';
 import { whyNotImportable, whyUnavailable } from './adoption.ts';
-import { type Addition, conflictOf } from './importPlan.ts';
-import { checkValuesWork, untilValuesWork } from './valueLevel.ts';
+import { conflictOf, type ImportAddition } from './importPlan.ts';
+import { awaitValueSupport, checkValueSupport } from './valueLevel.ts';
 
 /** The agent's methods that show what other members do with their blocks. */
 export type ClusterQueries = Pick<
@@ -36,32 +36,35 @@ interface Context {
 /** Returns a conflict for each addition that cannot be allocated now. Codes: `limit`, `too-old`, `version-unknown`, `aborted`, `stopped`. */
 export async function findObstacles(
   context: Context,
-  additions: readonly Addition[],
+  additions: readonly ImportAddition[],
 ): Promise<Result<readonly DurableConflict[]>> {
   const { parts } = context;
   const capacityCheck = await checkCapacity(parts, additions);
   if (!capacityCheck.ok) return capacityCheck;
   if (additions.some(({ value }) => value !== undefined)) {
-    const able = await untilValuesWork(parts, context.options);
-    if (!able.ok) return able;
+    const levelCheck = await awaitValueSupport(parts, context.options);
+    if (!levelCheck.ok) return levelCheck;
   }
   const conflicts: DurableConflict[] = [];
-  const remote: Addition[] = [];
-  const unavailable = new Map<Pool, readonly Unavailable[]>();
+  const remote: ImportAddition[] = [];
+  const unavailable = new Map<Pool, readonly UnavailablePrefix[]>();
   await eachInTurns(additions, (addition) => {
     const { pool } = addition;
-    const prefixes = unavailable.get(pool) ?? unavailableHere(parts, pool);
+    const prefixes = unavailable.get(pool) ?? unavailableOnNode(parts, pool);
     unavailable.set(pool, prefixes);
     const reason = localObstacle(context, addition, prefixes);
     if (reason !== undefined) conflicts.push(conflictOf(addition, reason));
     else if (needsGrant(parts, addition)) remote.push(addition);
   });
   if (remote.length === 0) return ok(conflicts);
-  const more = await remoteObstacles(context, remote);
-  return more.ok ? ok([...conflicts, ...more.value]) : more;
+  const remoteConflicts = await remoteObstacles(context, remote);
+  return remoteConflicts.ok ? ok([...conflicts, ...remoteConflicts.value]) : remoteConflicts;
 }
 
-async function checkCapacity(parts: Parts, additions: readonly Addition[]): Promise<Result<void>> {
+async function checkCapacity(
+  parts: Parts,
+  additions: readonly ImportAddition[],
+): Promise<Result<void>> {
   for (const { name } of durablePools(parts)) {
     const total =
       parts.sharedNames.table.count(name) +
@@ -75,7 +78,7 @@ async function checkCapacity(parts: Parts, additions: readonly Addition[]): Prom
   const own = additions.filter(({ pool }) => !pool.durable);
   const blocks = new Set(parts.durable.blocks.keys());
   await eachInTurns(own, ({ pool, parsed }) =>
-    blocks.add(formatPrefix(placeIn(pool, parsed).block)),
+    blocks.add(formatPrefix(addressLocation(pool, parsed).block)),
   );
   const total = parts.durable.bound.size + own.length;
   if (own.length > 0 && (total > maxDurable || blocks.size >= maxHoldings))
@@ -88,49 +91,49 @@ async function checkCapacity(parts: Parts, additions: readonly Addition[]): Prom
 
 function localObstacle(
   { parts, options }: Context,
-  { name, address, parsed, pool }: Addition,
-  unavailable: readonly Unavailable[],
+  { name, address, parsed, pool }: ImportAddition,
+  unavailable: readonly UnavailablePrefix[],
 ): string | undefined {
   if (!servesZone(pool, parts.options.zone))
     return `pool ${pool.name} does not serve this host's zone`;
   // The leader of the name log may be a member of an older release, which adopts nothing in a disabled pool.
-  if (pool.durable && pool.disabled && !checkValuesWork(parts).ok)
+  if (pool.durable && pool.disabled && !checkValueSupport(parts).ok)
     return `pool ${pool.name} is disabled; enable it for the import`;
   if (pool.durable) return whyNotImportable(pool, parsed, options.adopt === true);
-  const holder = parts.runDirectory.holder(placeIn(pool, parsed));
+  const holder = parts.runDirectory.holder(addressLocation(pool, parsed));
   if (holder === undefined)
     return whyUnavailable(pool, unavailable, parsed, options.adopt === true);
   if (holder.container === durableId({ key: durableKey(name), pool: pool.name })) return undefined;
   return `${address} is in use by ${holder.pod ?? holder.container}`;
 }
 
-function needsGrant({ shell }: Parts, { pool, parsed }: Addition): boolean {
+function needsGrant({ shell }: Parts, { pool, parsed }: ImportAddition): boolean {
   const { holdings } = shell.state.register.value.estate;
-  return !pool.durable && !containing(holdings, pool.name, placeIn(pool, parsed).block);
+  return !pool.durable && !containing(holdings, pool.name, addressLocation(pool, parsed).block);
 }
 
 /** Checks addresses in the blocks of other nodes. An owner grants only a block in which no address is in use. */
 async function remoteObstacles(
   context: Context,
-  additions: readonly Addition[],
+  additions: readonly ImportAddition[],
 ): Promise<Result<readonly DurableConflict[]>> {
   const users = await usersByBlock(context);
   if (!users.ok) return users;
   const reasons = new Map<string, string | undefined>();
   const conflicts: DurableConflict[] = [];
   for (const addition of additions) {
-    if (context.options.signal?.aborted) return aborted;
+    if (context.options.signal?.aborted) return abortedRefusal;
     const { address, pool, parsed } = addition;
-    const block = formatPrefix(placeIn(pool, parsed).block);
+    const block = formatPrefix(addressLocation(pool, parsed).block);
     if (!reasons.has(block))
-      reasons.set(block, await whyBlockStays(context, address, users.value.get(block)));
+      reasons.set(block, await blockGrantObstacle(context, address, users.value.get(block)));
     const reason = reasons.get(block);
     if (reason) conflicts.push(conflictOf(addition, `${address} is in block ${block}, ${reason}`));
   }
   return ok(conflicts);
 }
 
-const aborted = refuse('aborted', 'The caller stopped the import. Nothing was changed.');
+const abortedRefusal = refuse('aborted', 'The caller stopped the import. Nothing was changed.');
 
 /** Finds one allocation of each block that is in use anywhere in the cluster. */
 async function usersByBlock({
@@ -140,7 +143,7 @@ async function usersByBlock({
   const users = new Map<string, ClusterAddress>();
   let cursor: string | undefined;
   do {
-    if (options.signal?.aborted) return aborted;
+    if (options.signal?.aborted) return abortedRefusal;
     const page = await agent.listClusterAddresses({ cursor });
     if (!page.ok) return page;
     for (const each of page.value.addresses) users.set(each.block, each);
@@ -149,7 +152,7 @@ async function usersByBlock({
   return ok(users);
 }
 
-async function whyBlockStays(
+async function blockGrantObstacle(
   { agent }: Context,
   address: string,
   user: ClusterAddress | undefined,

@@ -11,13 +11,13 @@ import { checkHolderName } from '../../support/holderNames.ts';
 import { eachInTurns } from '../../support/turns.ts';
 
 /** A row whose address is valid, canonical and in a pool. */
-export interface Addition extends Omit<NumberedRow, 'pool'> {
+export interface ImportAddition extends Omit<NumberedRow, 'pool'> {
   readonly pool: Pool;
   readonly parsed: Address;
 }
 
 /** The allocations that exist before an import. */
-export interface Existing {
+export interface ExistingAllocations {
   /** This node's, in ordinary pools. */
   readonly own: readonly DurableAllocation[];
   /** Those of all `durable=only` pools. */
@@ -25,7 +25,7 @@ export interface Existing {
 }
 
 interface Plan {
-  readonly additions: Addition[];
+  readonly additions: ImportAddition[];
   readonly conflicts: DurableConflict[];
   unchanged: number;
 }
@@ -42,7 +42,7 @@ interface Assignment {
 export async function planImport(
   rows: readonly NumberedRow[],
   pools: readonly Pool[],
-  { own, shared }: Existing,
+  { own, shared }: ExistingAllocations,
 ): Promise<Plan> {
   const plan: Plan = { additions: [], conflicts: [], unchanged: 0 };
   const byAddress = new Map<string, Assignment>();
@@ -52,10 +52,10 @@ export async function planImport(
     byAddress.set(assignment.address, assignment);
     byName.set(`${pool} ${assignment.name}`, assignment);
   }
-  function add(addition: Addition): Result<void> {
+  function add(addition: ImportAddition): Result<void> {
     const { name, address, pool } = addition;
-    const agreed = recordValue(values, addition);
-    if (!agreed.ok) return agreed;
+    const valueCheck = recordValue(values, addition);
+    if (!valueCheck.ok) return valueCheck;
     const holder = byAddress.get(address);
     if (holder?.name === name) {
       plan.unchanged += 1;
@@ -66,12 +66,12 @@ export async function planImport(
     // Refuse only if the name that has the address is known. An allocation whose name was lost may be this row's own,
     // which `findObstacles` checks by comparing the names' hashes.
     if (holder?.name)
-      return refuse('taken', `${address} belongs to "${holder.name}" ${sourceOf(holder)}`);
-    const held = byName.get(`${pool.name} ${name}`);
-    if (held)
+      return refuse('taken', `${address} belongs to "${holder.name}" ${describeSource(holder)}`);
+    const existing = byName.get(`${pool.name} ${name}`);
+    if (existing)
       return refuse(
         'held',
-        `the name has ${held.address} ${sourceOf(held)}, so it cannot also have ${address} of the same pool`,
+        `the name has ${existing.address} ${describeSource(existing)}, so it cannot also have ${address} of the same pool`,
       );
     remember(pool.name, addition);
     plan.additions.push(addition);
@@ -83,7 +83,7 @@ export async function planImport(
   });
   await eachInTurns(own, ({ pool, name = '', address }) => remember(pool, { name, address }));
   await eachInTurns(rows, (row) => {
-    const located = locate(row, pools);
+    const located = locateRow(row, pools);
     const added = located.ok ? add(located.value) : located;
     if (!added.ok) plan.conflicts.push(conflictOf(row, added.error.message));
   });
@@ -97,7 +97,7 @@ export async function planImport(
 }
 
 /** Records the value of a row by its name, unless it contradicts the table or an earlier row. */
-function recordValue(values: Map<string, Assignment>, addition: Addition): Result<void> {
+function recordValue(values: Map<string, Assignment>, addition: ImportAddition): Result<void> {
   const { name, pool, value } = addition;
   if (value === undefined) return ok(undefined);
   if (!pool.durable)
@@ -118,18 +118,18 @@ function recordValue(values: Map<string, Assignment>, addition: Addition): Resul
 
 /** Reports why a row cannot be imported. */
 export function conflictOf(
-  { row, name, address }: NumberedRow | Addition,
+  { row, name, address }: NumberedRow | ImportAddition,
   message: string,
 ): DurableConflict {
   return { row, name, address, message };
 }
 
-function sourceOf({ row }: Assignment): string {
+function describeSource({ row }: Assignment): string {
   return row === undefined ? 'already' : `in row ${row}`;
 }
 
 /** Parses the address of a row, and finds its pool among `pools`. */
-export function locate(row: NumberedRow, pools: readonly Pool[]): Result<Addition> {
+export function locateRow(row: NumberedRow, pools: readonly Pool[]): Result<ImportAddition> {
   if (row.address === '') return refuse('bad-request', 'the address is missing');
   const parsed = parseRequested(row.address.trim());
   if (!parsed.ok) return parsed;

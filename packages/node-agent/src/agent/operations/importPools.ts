@@ -11,12 +11,12 @@ import type { DurableImportRefusal } from '../../contract/durableFiles.ts';
 import { formatDefinition, parseDefinition } from '../../support/durableFile/poolDefinitions.ts';
 import { badFile } from '../../support/durableFile/rows.ts';
 import { escapeInvisible } from '../../support/text.ts';
-import { stepsFor } from '../runtime/audience.ts';
+import { adviceTexts } from '../runtime/audience.ts';
 import type { Parts } from '../runtime/parts.ts';
 import { allPools } from '../runtime/poolKinds.ts';
-import type { Content } from './importRecovery.ts';
+import type { ImportContent } from './importRecovery.ts';
 
-type Steps = ReturnType<typeof stepsFor>;
+type Steps = ReturnType<typeof adviceTexts>;
 
 /** A change that a pool needs, as a line of the message and as the argument of `setPool`. */
 interface Repair {
@@ -33,24 +33,26 @@ interface Difference {
 /** Refuses a file whose pool definitions the cluster does not meet. Codes: `bad-pool`, `bad-file`. */
 export function checkDefinitions(
   parts: Parts,
-  { rows, pools: selected }: Content,
+  { rows, pools: selected }: ImportContent,
 ): Result<void, DurableImportRefusal> {
-  const steps = stepsFor(parts.options);
+  const steps = adviceTexts(parts.options);
   const override = `To keep the pools as they are, pass ${steps.ignoreDefinitions}.`;
   const repairs: Repair[] = [];
   for (const text of rows.flatMap(({ poolDefinitions = [] }) => poolDefinitions)) {
     const parsed = parseDefinition(text);
     if (!parsed.ok)
       return badFile(`"poolDefinitions" is damaged: ${escapeInvisible(parsed.error.message)}`);
-    const saved = parsed.value;
-    const current = counterpartOf(saved, allPools(parts));
+    const savedPool = parsed.value;
+    const current = findMatchingPool(savedPool, allPools(parts));
     if (current && !selected.some(({ name }) => name === current.name)) continue;
-    if (current && !sharesAddresses(current, saved))
+    if (current && !sharesAddresses(current, savedPool))
       return refuse(
         'bad-pool',
-        `Pool ${current.name} is ${current.prefix}, but ${saved.prefix} in the backup. Nothing was changed. Restore into a new cluster with the pool ${formatDefinition(saved)}. ${override}`,
+        `Pool ${current.name} is ${current.prefix}, but ${savedPool.prefix} in the backup. Nothing was changed. Restore into a new cluster with the pool ${formatDefinition(savedPool)}. ${override}`,
       );
-    repairs.push(...(current ? repairsOf(current, saved, steps) : [additionOf(saved, steps)]));
+    repairs.push(
+      ...(current ? repairsOf(current, savedPool, steps) : [missingPoolRepair(savedPool, steps)]),
+    );
   }
   if (repairs.length === 0) return ok(undefined);
   const message = [
@@ -63,46 +65,49 @@ export function checkDefinitions(
 }
 
 /** The pool that has the addresses of the saved one, perhaps under another name, or else the pool that has its name. */
-function counterpartOf(saved: Pool, all: readonly Pool[]): Pool | undefined {
-  const overlapping = all.find((pool) => sharesAddresses(pool, saved));
-  return overlapping ?? all.find(({ name }) => name === saved.name);
+function findMatchingPool(savedPool: Pool, all: readonly Pool[]): Pool | undefined {
+  const overlapping = all.find((pool) => sharesAddresses(pool, savedPool));
+  return overlapping ?? all.find(({ name }) => name === savedPool.name);
 }
 
 function sharesAddresses(one: Pool, other: Pool): boolean {
   return overlaps(prefixOf(one.prefix), prefixOf(other.prefix));
 }
 
-function additionOf(saved: Pool, steps: Steps): Repair {
-  const spec = formatDefinition(saved);
-  return { text: `pool ${saved.name} is missing: ${steps.addPool(spec)}`, spec };
+function missingPoolRepair(savedPool: Pool, steps: Steps): Repair {
+  const spec = formatDefinition(savedPool);
+  return { text: `pool ${savedPool.name} is missing: ${steps.addPool(spec)}`, spec };
 }
 
-function repairsOf(current: Pool, saved: Pool, steps: Steps): readonly Repair[] {
+function repairsOf(current: Pool, savedPool: Pool, steps: Steps): readonly Repair[] {
   const { name } = current;
   const repairs: Repair[] = [];
-  const mustGrow = !covers(prefixOf(current.prefix), prefixOf(saved.prefix));
-  const prefix = mustGrow ? saved.prefix : current.prefix;
+  const mustGrow = !covers(prefixOf(current.prefix), prefixOf(savedPool.prefix));
+  const prefix = mustGrow ? savedPool.prefix : current.prefix;
   if (mustGrow)
     repairs.push({
       text: `pool ${name} is ${current.prefix} instead of ${prefix}: ${steps.grow(name, prefix)}`,
       spec: `${name}=${prefix}`,
     });
-  const differences = [...gatewayDifference(current, saved), ...openedAddresses(current, saved)];
+  const differences = [
+    ...gatewayDifference(current, savedPool),
+    ...exclusionDifferences(current, savedPool),
+  ];
   if (differences.length === 0) return repairs;
   const settings = differences.flatMap((each) => each.settings);
-  const found = differences.map(({ text }) => text).join(', and ');
+  const summary = differences.map(({ text }) => text).join(', and ');
   repairs.push({
-    text: `pool ${name} ${found}: ${steps.changePool(name, prefix, settings)}`,
+    text: `pool ${name} ${summary}: ${steps.changePool(name, prefix, settings)}`,
     spec: [`${name}=${prefix}`, ...settings].join(','),
   });
   return repairs;
 }
 
-function* gatewayDifference(current: Pool, saved: Pool): Generator<Difference> {
-  const [now, before] = [gatewayText(current), gatewayText(saved)];
+function* gatewayDifference(current: Pool, savedPool: Pool): Generator<Difference> {
+  const [now, before] = [gatewayText(current), gatewayText(savedPool)];
   if (now === before || current.subnet === 'block') return;
   // The default also reserves the last usable address, so prefer it where it means the same gateway.
-  const isDefault = !saved.gateway && !current.grownFrom && current.prefix === saved.prefix;
+  const isDefault = !savedPool.gateway && !current.grownFrom && current.prefix === savedPool.prefix;
   yield {
     text: `has the gateway ${now} instead of ${before}`,
     settings: [`gateway=${isDefault ? 'default' : before}`],
@@ -115,25 +120,28 @@ function gatewayText(pool: Pool): string {
 }
 
 /** Finds the settings with which the saved pool withheld addresses that the current one does not. */
-function* openedAddresses(current: Pool, saved: Pool): Generator<Difference> {
+function* exclusionDifferences(current: Pool, savedPool: Pool): Generator<Difference> {
   for (const key of ['exclude', 'static'] as const) {
-    const lacking = without(saved[key] ?? [], current[key] ?? []);
-    if (lacking.length === 0) continue;
+    const missingRanges = subtractSpans(savedPool[key] ?? [], current[key] ?? []);
+    if (missingRanges.length === 0) continue;
     yield {
-      text: `lacks the ${key === 'exclude' ? 'exclusion of' : 'static addresses'} ${lacking.join(' ')}`,
-      settings: lacking.map((item) => `${key}+=${item}`),
+      text: `lacks the ${key === 'exclude' ? 'exclusion of' : 'static addresses'} ${missingRanges.join(' ')}`,
+      settings: missingRanges.map((item) => `${key}+=${item}`),
     };
   }
-  if (saved.range && without(current.range ?? [saved.prefix], saved.range).length > 0)
+  if (
+    savedPool.range &&
+    subtractSpans(current.range ?? [savedPool.prefix], savedPool.range).length > 0
+  )
     yield {
-      text: `allocates outside the range ${saved.range.join(' ')}`,
-      settings: saved.range.map((item) => `range=${item}`),
+      text: `allocates outside the range ${savedPool.range.join(' ')}`,
+      settings: savedPool.range.map((item) => `range=${item}`),
     };
-  if (saved.disabled && !current.disabled)
+  if (savedPool.disabled && !current.disabled)
     yield { text: 'is not disabled', settings: ['disabled=true'] };
 }
 
-function without(items: readonly string[], removed: readonly string[]): readonly string[] {
+function subtractSpans(items: readonly string[], removed: readonly string[]): readonly string[] {
   const spansOf = (list: readonly string[]) => list.map((item) => must(parseSpan(item)));
   return withoutSpans(spansOf(items), spansOf(removed)).map(formatSpan);
 }

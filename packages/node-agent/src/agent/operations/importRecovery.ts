@@ -11,12 +11,12 @@ import type { NumberedRow } from '../../support/durableFile/rows.ts';
 import { eachInTurns } from '../../support/turns.ts';
 import type { Parts } from '../runtime/parts.ts';
 import { durablePools } from '../runtime/poolKinds.ts';
-import { locate } from './importPlan.ts';
+import { locateRow } from './importPlan.ts';
 
-export type Imported = ReturnType<DurableFileMethods['importDurable']>;
+export type ImportResult = ReturnType<DurableFileMethods['importDurable']>;
 
 /** The rows of a file, and the pools into which they may be imported. */
-export interface Content {
+export interface ImportContent {
   readonly rows: readonly NumberedRow[];
   readonly pools: readonly Pool[];
 }
@@ -24,10 +24,10 @@ export interface Content {
 /** Lets a name log that has lost its voters recover, runs the import, and resumes allocation if the file is complete. */
 export async function withRecovery(
   parts: Parts,
-  content: Content,
+  content: ImportContent,
   { complete, dryRun, signal }: DurableImportOptions,
-  work: () => Imported,
-): Imported {
+  work: () => ImportResult,
+): ImportResult {
   const { sharedNames } = parts;
   const shared = durablePools(parts);
   // Allocation resumes in all of these pools at once, so an import into some of them is not enough.
@@ -38,8 +38,8 @@ export async function withRecovery(
       `\`complete\` applies to every durable=only pool, but this import omits pool ${omitted.name}. Select all pools.`,
     );
   if (shared.length === 0 || !(complete || concernsSharedNames(content))) return work();
-  const reached = await sharedNames.call({ type: dryRun ? 'read' : 'recover' }, { signal });
-  if (!reached.ok) return reached;
+  const logReady = await sharedNames.call({ type: dryRun ? 'read' : 'recover' }, { signal });
+  if (!logReady.ok) return logReady;
   // Read this flag before the import. If the name log becomes unverified during the import, it may have lost imported
   // names, and must not resume allocation.
   const wasSuspended = sharedNames.status()?.isUnverified;
@@ -56,13 +56,13 @@ export async function withRecovery(
 }
 
 /** True if a row of the file is in a `durable=only` pool. An empty file counts too: it is the export of an empty table. */
-function concernsSharedNames({ rows, pools }: Content): boolean {
+function concernsSharedNames({ rows, pools }: ImportContent): boolean {
   const shared = pools.filter(({ durable }) => durable);
-  return shared.length > 0 && (rows.length === 0 || rows.some((row) => locate(row, shared).ok));
+  return shared.length > 0 && (rows.length === 0 || rows.some((row) => locateRow(row, shared).ok));
 }
 
 /** True if the file lacks no allocation of the table. It has no conflict, so equal addresses have equal names. */
-async function hasEveryName(parts: Parts, { rows }: Content): Promise<boolean> {
+async function hasEveryName(parts: Parts, { rows }: ImportContent): Promise<boolean> {
   const listed = new Set<string>();
   await eachInTurns(rows, ({ address }) => {
     const parsed = parseRequested(address.trim());

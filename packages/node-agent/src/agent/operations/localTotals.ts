@@ -11,10 +11,15 @@ import type { Pool } from '@hedgerow/core/pool';
 import type { PoolCounts } from '../../contract/addresses.ts';
 import { claimedNames, nodeFiles } from '../../rundir/index.ts';
 import type { Steps } from '../../support/turns.ts';
-import { effectiveCooldownMs, placeOf } from '../runtime/assemble.ts';
+import { effectiveCooldownMs, runLocation } from '../runtime/assemble.ts';
 import type { Parts } from '../runtime/parts.ts';
-import { unavailableHere } from '../runtime/poolsHere.ts';
-import { categoryOf, causesAt, spaceOf, type Unavailable } from '../runtime/unavailable.ts';
+import { unavailableOnNode } from '../runtime/poolsHere.ts';
+import {
+  categoryOf,
+  causesAt,
+  mergedPrefixes,
+  type UnavailablePrefix,
+} from '../runtime/unavailable.ts';
 import { stickyRemainingMs, type ViewSources } from './addressViews.ts';
 
 type Sources = ViewSources & Pick<Parts, 'durable'>;
@@ -26,18 +31,18 @@ export const states = ['inUse', 'kept', 'cooldown', 'heldDown', 'withheld', 'fre
 export type Counts = Record<(typeof states)[number] | 'disallowed', bigint>;
 
 /** Returns counts that are all zero. */
-export function noCounts(): Counts {
+export function zeroCounts(): Counts {
   return Object.fromEntries([...states, 'disallowed'].map((state) => [state, 0n])) as Counts;
 }
 
 /** An address that is unavailable for several reasons counts under the first matching category in this list. */
-const precedence = ['never', 'heldDown', 'withheld', 'static'] as const;
+const categoryPrecedence = ['never', 'heldDown', 'withheld', 'static'] as const;
 
 /** The categories of an address that nothing makes unavailable: it is in an open block, or in the reserve. */
-const supplies = ['open', 'reserve'] as const;
+const supplyKinds = ['open', 'reserve'] as const;
 
-type Supply = (typeof supplies)[number];
-type Tally = Record<(typeof precedence)[number] | Supply, bigint>;
+type SupplyKind = (typeof supplyKinds)[number];
+type Tally = Record<(typeof categoryPrecedence)[number] | SupplyKind, bigint>;
 
 /**
  * This node's address counts in one pool. `owned` includes the addresses of the other three tallies, except those that
@@ -86,7 +91,7 @@ export function* poolCounts(parts: Sources): Steps<readonly PoolCounts[]> {
 }
 
 function* inventories(parts: Sources): Steps<readonly Inventory[]> {
-  const claimed = [...(yield* claimedNames(nodeFiles, placeOf(parts)))];
+  const claimed = [...(yield* claimedNames(nodeFiles, runLocation(parts)))];
   const all: Inventory[] = [];
   for (const pool of parts.pools) {
     const names = claimed.filter(([, at]) => at.pool === pool.name).map(([name]) => name);
@@ -96,23 +101,23 @@ function* inventories(parts: Sources): Steps<readonly Inventory[]> {
 }
 
 function* inventoryOf(parts: Sources, pool: Pool, claimed: readonly string[]): Steps<Inventory> {
-  const unavailable = unavailableHere(parts, pool);
+  const unavailable = unavailableOnNode(parts, pool);
   const holdings = shownHoldings(parts.shell.state, parts.env.nowMs).filter(
     (holding) => holding.pool === pool.name,
   );
   const space = {
-    open: spaceOf(holdings.filter(({ use }) => use !== 'reserve')),
-    reserve: spaceOf(holdings.filter(({ use }) => use === 'reserve')),
+    open: mergedPrefixes(holdings.filter(({ use }) => use !== 'reserve')),
+    reserve: mergedPrefixes(holdings.filter(({ use }) => use === 'reserve')),
   };
   const owned = yield* countOwned(pool, space, unavailable);
   const [inUse, kept, cooldown] = [emptyTally(), emptyTally(), emptyTally()];
   const seen = new Set<bigint>();
   function add(tally: Tally, address: Address): void {
-    const supply = supplies.find((each) => space[each].some((area) => contains(area, address)));
+    const supply = supplyKinds.find((each) => space[each].some((area) => contains(area, address)));
     if (supply === undefined || seen.has(address.value)) return;
     seen.add(address.value);
     const categories = causesAt(pool, unavailable, address).map(categoryOf);
-    tally[precedence.find((each) => categories.includes(each)) ?? supply] += 1n;
+    tally[categoryPrecedence.find((each) => categories.includes(each)) ?? supply] += 1n;
   }
   for (const name of claimed) {
     const address = parseAddressName(name);
@@ -123,9 +128,9 @@ function* inventoryOf(parts: Sources, pool: Pool, claimed: readonly string[]): S
     if (binding.pool === pool.name) add(inUse, locateBinding(binding).address);
     yield;
   }
-  const place = placeOf(parts);
+  const place = runLocation(parts);
   const cooldownPolicy = { name: pool.name, restMs: effectiveCooldownMs(parts.options, pool) };
-  for (const address of releasedIn(parts, pool)) {
+  for (const address of releasedAddresses(parts, pool)) {
     if (stickyRemainingMs(parts, pool, address) > 0) add(kept, address);
     else if (restLeft(nodeFiles, place, cooldownPolicy, address, Date.now()) > 0)
       add(cooldown, address);
@@ -135,25 +140,25 @@ function* inventoryOf(parts: Sources, pool: Pool, claimed: readonly string[]): S
 }
 
 /**
- * Counts this node's addresses in a pool by category. An address counts only under its first category in `precedence`.
+ * Counts this node's addresses in a pool by category. An address counts only under its first category in `categoryPrecedence`.
  */
 function* countOwned(
   pool: Pool,
-  space: Record<Supply, readonly Prefix[]>,
-  unavailable: readonly Unavailable[],
+  space: Record<SupplyKind, readonly Prefix[]>,
+  unavailable: readonly UnavailablePrefix[],
 ): Steps<Tally> {
   const tally = emptyTally();
-  for (const supply of supplies) {
-    let left = space[supply];
-    let count = yield* countIn(pool, left);
-    for (const category of precedence) {
-      const cuts = unavailable
+  for (const supply of supplyKinds) {
+    let remaining = space[supply];
+    let count = yield* countAddresses(pool, remaining);
+    for (const category of categoryPrecedence) {
+      const removedPrefixes = unavailable
         .filter((each) => categoryOf(each) === category)
         .map(({ prefix }) => prefix);
-      if (cuts.length === 0) continue;
-      left = left.flatMap((area) => subtract(area, cuts));
+      if (removedPrefixes.length === 0) continue;
+      remaining = remaining.flatMap((area) => subtract(area, removedPrefixes));
       const before = count;
-      count = yield* countIn(pool, left);
+      count = yield* countAddresses(pool, remaining);
       tally[category] += before - count;
     }
     tally[supply] = count;
@@ -161,7 +166,7 @@ function* countOwned(
   return tally;
 }
 
-function* countIn(pool: Pool, areas: readonly Prefix[]): Steps<bigint> {
+function* countAddresses(pool: Pool, areas: readonly Prefix[]): Steps<bigint> {
   let count = 0n;
   for (const area of areas) {
     count += countAllocatable(bookPool(pool), area);
@@ -171,8 +176,8 @@ function* countIn(pool: Pool, areas: readonly Prefix[]): Steps<bigint> {
 }
 
 /** The addresses that may be kept or in cooldown. */
-function* releasedIn(parts: Sources, { name }: Pool): Generator<Address> {
-  for (const file of namesIn(nodeFiles, `${poolsPath(placeOf(parts))}/${name}/resting`)) {
+function* releasedAddresses(parts: Sources, { name }: Pool): Generator<Address> {
+  for (const file of namesIn(nodeFiles, `${poolsPath(runLocation(parts))}/${name}/resting`)) {
     const address = parseAddressName(file);
     if (address) yield address;
   }

@@ -1,6 +1,6 @@
 import { ok } from '@hedgerow/core';
 import { expect, it } from 'vitest';
-import { createRollCall } from '../admission/preSharedKeys.ts';
+import { createMemberPoll } from '../admission/preSharedKeys.ts';
 import type { Parts } from '../runtime/parts.ts';
 import { changeKey } from './members.ts';
 
@@ -19,10 +19,10 @@ it('before a key rotation ends in a large cluster, the node asks each unconnecte
     },
     preSharedKeys: {
       keys: ['new', 'old'],
-      change: () => ok(undefined),
+      rotate: () => ok(undefined),
       isKnownTo: (member: string) => member === 'near' || called.includes(member),
     },
-    rollCall: createRollCall({ send: (to) => called.push(to) }, { mark: () => '' }),
+    pollMembers: createMemberPoll({ send: (to) => called.push(to) }, { mark: () => '' }),
   } as unknown as Parts;
   expect(changeKey(parts, true, false)).toMatchObject({
     error: { code: 'lacking', message: expect.stringContaining('try again in 6 s') },

@@ -20,15 +20,15 @@ import { decodeToken, readClusterEntry } from '../../identity/token/index.ts';
 import { openState } from '../../store/index.ts';
 import { detach } from '../../support/bugs.ts';
 import { checkLevel } from '../admission/levels.ts';
-import { calledEachSecond, renewKey } from '../admission/preSharedKeys.ts';
-import { contactsAfter, readOwnToken, storeContacts } from '../runtime/latestToken.ts';
+import { dialsPerSecond, renewKey } from '../admission/preSharedKeys.ts';
+import { mergeTokenContacts, readOwnToken, storeContacts } from '../runtime/latestToken.ts';
 import type { Parts } from '../runtime/parts.ts';
-import { namedIn } from '../status/peers.ts';
+import { namedMember } from '../status/peers.ts';
 import { findMember } from './findMember.ts';
-import { type Binding, flagsOf } from './guard.ts';
+import { type MethodContext, parseFlags } from './guard.ts';
 
 /** Creates the agent's methods for members, authorities and the pre-shared key. */
-export function memberMethods({ parts, guard }: Binding): MemberMethods {
+export function memberMethods({ parts, guard }: MethodContext): MemberMethods {
   return {
     members: () => listMembers(parts),
     authorities: () => listAuthorities(parts),
@@ -36,7 +36,7 @@ export function memberMethods({ parts, guard }: Binding): MemberMethods {
     planAuthorities: guard(planAuthorities, { keys: 'a list of texts', voter: 'a text' }),
     changeKey(...flags: readonly unknown[]) {
       const kinds = { isEnd: 'true or false?', isForced: 'true or false?' } as const;
-      const parsedFlags = flagsOf<{ isEnd?: boolean; isForced?: boolean }>(flags, kinds);
+      const parsedFlags = parseFlags<{ isEnd?: boolean; isForced?: boolean }>(flags, kinds);
       return parsedFlags.ok
         ? guard(changeKey, kinds)(parsedFlags.value.isEnd, parsedFlags.value.isForced)
         : parsedFlags;
@@ -58,20 +58,20 @@ function listMembers({ env, shell, state }: Parts): readonly MemberReport[] {
     const pinned = registers.isGone(member) ? [] : (env.replica.pins?.of(member)?.blocks ?? []);
     return [
       {
-        ...namedIn(env, member),
+        ...namedMember(env, member),
         role,
         connected: member === state.key.member || shell.state.peers.get(member)?.connected === true,
         isGone: registers.isGone(member),
         dial: members.get(member)?.dial ?? [],
         ...(by === undefined ? {} : { by, byName: nameOf(by) }),
-        ...(set === undefined ? {} : { guardians: guardiansIn(set) }),
+        ...(set === undefined ? {} : { guardians: guardianSummary(set) }),
         ...(pinned.length > 0 && { pinned }),
       },
     ];
   });
 }
 
-function guardiansIn(set: GuardianSet): NonNullable<MemberReport['guardians']> {
+function guardianSummary(set: GuardianSet): NonNullable<MemberReport['guardians']> {
   return { members: set.members.map(({ member }) => member), quorum: quorumOf(set) };
 }
 
@@ -89,8 +89,8 @@ function planRevocation(parts: Parts, text: string): Result<RevocationPlan> {
     .signedBy(member)
     .flatMap((entry) => (entry.type === 'admission' ? [entry.body] : []));
   return ok({
-    ...namedIn(parts.env, member),
-    admitted: admitted.map((body) => namedIn(parts.env, body.member)),
+    ...namedMember(parts.env, member),
+    admitted: admitted.map((body) => namedMember(parts.env, body.member)),
     // The revocation voids the admissions that this member signed, so the authority signs them again.
     admissions: admitted.map((body) => ({ ...body, sequence: 1 })),
     revocation: { network, member, sequence: 1 },
@@ -103,12 +103,12 @@ function planRevocation(parts: Parts, text: string): Result<RevocationPlan> {
  */
 export function handleRevocation(parts: Parts, bytes: Uint8Array): boolean {
   const entry = readClusterEntry(bytes, verify);
-  const isAboutUs = entry?.type === 'revocation' && entry.body.member === parts.state.key.member;
-  if (entry === undefined || !(isAboutUs || entry.type === 'authorities')) return false;
+  const revokesSelf = entry?.type === 'revocation' && entry.body.member === parts.state.key.member;
+  if (entry === undefined || !(revokesSelf || entry.type === 'authorities')) return false;
   const published = publish(parts, [bytes]);
   // Warn only of a refused revocation. A refused vote for authorities is harmless: if its signer is no longer an
   // authority, this node already has the vote.
-  if (!published.ok && isAboutUs)
+  if (!published.ok && revokesSelf)
     parts.log.warn({ by: entry.writer }, `this host keeps running: ${published.error.message}`);
   return true;
 }
@@ -124,11 +124,13 @@ function publishMembership(parts: Parts, encoded: readonly Uint8Array[]): Result
   const revokedMessage = revokedSelfMessage(parts);
   if (revokedMessage !== undefined) return refuse('revoked', revokedMessage);
   const published = publish(parts, encoded);
-  const full = [...parts.shell.state.alarms.values()].find(({ code }) => code === 'storage');
-  if (!published.ok || full === undefined) return published;
+  const storageAlarm = [...parts.shell.state.alarms.values()].find(
+    ({ code }) => code === 'storage',
+  );
+  if (!published.ok || storageAlarm === undefined) return published;
   return refuse(
     'storage',
-    `The change was neither stored nor sent to other hosts: ${full.message}. The agent retries automatically; if it stops first, repeat the command.`,
+    `The change was neither stored nor sent to other hosts: ${storageAlarm.message}. The agent retries automatically; if it stops first, repeat the command.`,
   );
 }
 
@@ -145,8 +147,8 @@ function publish(parts: Parts, encoded: readonly Uint8Array[]): Result<void> {
     }
     const allowed = checkAuthority(parts.env, entry.writer);
     if (!allowed.ok) return allowed;
-    const readable = checkLevel(parts, levelOfEntry(entry), 'This change');
-    if (!readable.ok) return readable;
+    const levelCheck = checkLevel(parts, levelOfEntry(entry), 'This change');
+    if (!levelCheck.ok) return levelCheck;
     entries.push(entry);
   }
   parts.shell.dispatch({ type: 'membership', entries });
@@ -186,11 +188,11 @@ function planAuthorities(
   const { admissions, pools, rulings } = env.replica;
   const { current, sequence } = admissions.authorities;
   const authorities = [...new Set(keys)].sort();
-  const foreign = authorities.find((key) => !isMemberId(key));
-  if (foreign !== undefined || authorities.length === 0 || authorities.length > maxAuthorities) {
+  const invalidKey = authorities.find((key) => !isMemberId(key));
+  if (invalidKey !== undefined || authorities.length === 0 || authorities.length > maxAuthorities) {
     return refuse(
       'authorities',
-      `Specify 1 to ${maxAuthorities} keys as printed by "hedgerow authority create"${foreign === undefined ? '' : `, not "${foreign}"`}. Nothing was changed.`,
+      `Specify 1 to ${maxAuthorities} keys as printed by "hedgerow authority create"${invalidKey === undefined ? '' : `, not "${invalidKey}"`}. Nothing was changed.`,
     );
   }
   const allowed = checkAuthority(env, voter);
@@ -199,20 +201,20 @@ function planAuthorities(
     return refuse('same', 'These are already the authorities. Nothing was changed.');
   }
   // A removed authority's entries become void, so a remaining one signs them again with a higher sequence number.
-  const ending = current.filter((key) => !authorities.includes(key));
-  const signedEntries = ending.flatMap((key) => admissions.signedBy(key));
-  const ofPools = ending.flatMap((key) => pools.saidBy(key));
-  const resolutions = ending.flatMap((key) => rulings.saidBy(key));
-  const staying = current.filter((key) => authorities.includes(key));
+  const removedKeys = current.filter((key) => !authorities.includes(key));
+  const signedEntries = removedKeys.flatMap((key) => admissions.signedBy(key));
+  const poolChanges = removedKeys.flatMap((key) => pools.saidBy(key));
+  const resolutions = removedKeys.flatMap((key) => rulings.saidBy(key));
+  const remainingKeys = current.filter((key) => authorities.includes(key));
   if (
-    signedEntries.length + ofPools.length + resolutions.length > 0 &&
+    signedEntries.length + poolChanges.length + resolutions.length > 0 &&
     !authorities.includes(voter)
   ) {
     return refuse(
       'last-word',
-      `Some admissions, pool changes or dispute resolutions are signed only by ${ending.join(' and ')}, and would become invalid without it. ` +
-        (staying.length > 0
-          ? `Let ${staying.join(' or ')} vote first: its vote keeps them valid. `
+      `Some admissions, pool changes or dispute resolutions are signed only by ${removedKeys.join(' and ')}, and would become invalid without it. ` +
+        (remainingKeys.length > 0
+          ? `Let ${remainingKeys.join(' or ')} vote first: its vote keeps them valid. `
           : 'First add the new authorities beside the old ones, then let a new one vote for the final list. ') +
         'Nothing was changed.',
     );
@@ -228,56 +230,65 @@ function planAuthorities(
     revocations: signedEntries.flatMap(({ type, body }) =>
       type === 'revocation' ? [{ ...body, sequence: body.sequence + 1 }] : [],
     ),
-    properties: ofPools.map((body) => ({ ...body, sequence: body.sequence + 1 })),
+    properties: poolChanges.map((body) => ({ ...body, sequence: body.sequence + 1 })),
     // Dispute resolutions must stay unchanged, because the members that yielded have signed them too.
     rulings: resolutions,
   });
 }
 
 /** See `Agent.changeKey`. */
-export function changeKey(parts: Parts, isEnd = false, isForced = false): Result<KeyChangeReport> {
+export function changeKey(
+  parts: Parts,
+  endsRotation = false,
+  isForced = false,
+): Result<KeyChangeReport> {
   const { preSharedKeys, transport } = parts;
-  const { lacking } = keyReport(parts);
+  const { lacking: membersWithoutKey } = keyReport(parts);
   const canEnd = preSharedKeys.keys.length > 1 && !preSharedKeys.isOrphaned;
-  if (isEnd && lacking.length > 0 && !isForced && canEnd) {
+  if (endsRotation && membersWithoutKey.length > 0 && !isForced && canEnd) {
     return refuse(
       'lacking',
-      `${lackingText(lacking)}${callLacking(parts, lacking)} With \`force\` the old key is retired anyway; those hosts then need a new token and ` +
+      `${unconfirmedKeyText(membersWithoutKey)}${dialUnconfirmed(parts, membersWithoutKey)} With \`force\` the old key is retired anyway; those hosts then need a new token and ` +
         '"hedgerow key renew". Nothing was changed.',
     );
   }
-  const changed = preSharedKeys.change(isEnd);
+  const changed = preSharedKeys.rotate(endsRotation);
   if (!changed.ok) return changed;
   if (preSharedKeys.encodedRing !== undefined) transport.sendKeys(preSharedKeys.encodedRing);
   const report = keyReport(parts);
-  if (!isEnd) callLacking(parts, report.lacking);
-  return ok(isEnd ? { ...report, lacking } : report);
+  if (!endsRotation) dialUnconfirmed(parts, report.lacking);
+  return ok(endsRotation ? { ...report, lacking: membersWithoutKey } : report);
 }
 
 /** In a large cluster, dials the members that have not confirmed the key. Returns a sentence for the operator. */
-function callLacking({ shell, rollCall }: Parts, lacking: KeyChangeReport['lacking']): string {
+function dialUnconfirmed(
+  { shell, pollMembers }: Parts,
+  membersWithoutKey: KeyChangeReport['lacking'],
+): string {
   if (!isLargeCluster(shell.state)) return '';
-  detach(rollCall(lacking.map(({ member }) => member)));
-  const seconds = Math.ceil(lacking.length / calledEachSecond) + 5;
+  detach(pollMembers(membersWithoutKey.map(({ member }) => member)));
+  const seconds = Math.ceil(membersWithoutKey.length / dialsPerSecond) + 5;
   return ` This host is contacting them in turn, so first try again in ${seconds} s.`;
 }
 
 /** Names the members that retiring the old key would lock out, and says what to do. */
-function lackingText(lacking: KeyChangeReport['lacking']): string {
-  const started = lacking.map(({ name }) => name).filter(Boolean);
-  const never = lacking.filter(({ name }) => name === '').map(({ member }) => member);
+function unconfirmedKeyText(membersWithoutKey: KeyChangeReport['lacking']): string {
+  const started = membersWithoutKey.map(({ name }) => name).filter(Boolean);
+  const neverStarted = membersWithoutKey
+    .filter(({ name }) => name === '')
+    .map(({ member }) => member);
   const sentences = [
     started.length > 0 &&
       `No confirmation of the new key from ${started.join(', ')}, which would be locked out: start the hosts that are off, or forget them.`,
-    never.length > 0 &&
-      `${never.join(', ')} was admitted but has never started: start it, or remove it with "hedgerow member revoke".`,
+    neverStarted.length > 0 &&
+      `${neverStarted.join(', ')} was admitted but has never started: start it, or remove it with "hedgerow member revoke".`,
   ];
   return sentences.filter(Boolean).join(' ');
 }
 
 function keyReport({ preSharedKeys, env, state }: Parts): KeyChangeReport {
   const { admissions, registers } = env.replica;
-  const lacking = admissions
+  const membersWithoutKey = admissions
     .members()
     .filter(
       (member) =>
@@ -287,7 +298,7 @@ function keyReport({ preSharedKeys, env, state }: Parts): KeyChangeReport {
     );
   return {
     keys: preSharedKeys.keys.length,
-    lacking: lacking.map((member) => namedIn(env, member)),
+    lacking: membersWithoutKey.map((member) => namedMember(env, member)),
   };
 }
 
@@ -296,8 +307,8 @@ function keyReport({ preSharedKeys, env, state }: Parts): KeyChangeReport {
  * Codes: those of a token and of a state directory, and `token-network`.
  */
 export function renewMember(stateDir: string, token: string): Result<boolean> {
-  const read = decodeToken(token);
-  if (!read.ok) return read;
+  const decoded = decodeToken(token);
+  if (!decoded.ok) return decoded;
   const state = openState(stateDir);
   if (!state.ok && state.error.code === 'storage-busy') {
     return refuse(
@@ -308,10 +319,10 @@ export function renewMember(stateDir: string, token: string): Result<boolean> {
   if (!state.ok) return state;
   const { store } = state.value;
   try {
-    const own = readOwnToken(store, token);
-    if (!own.ok) return own;
-    const stored = storeContacts(store, contactsAfter(store, own.value));
-    return stored.ok ? renewKey(state.value, own.value.psk) : stored;
+    const ownToken = readOwnToken(store, token);
+    if (!ownToken.ok) return ownToken;
+    const stored = storeContacts(store, mergeTokenContacts(store, ownToken.value));
+    return stored.ok ? renewKey(state.value, ownToken.value.psk) : stored;
   } finally {
     store.close();
   }

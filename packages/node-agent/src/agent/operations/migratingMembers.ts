@@ -39,7 +39,7 @@ export async function checkMembers(
     (member) => member !== self && !(isFenced && hasConfirmed(fence, member)),
   );
   const withoutStatement = others.filter((member) => fence?.statements.has(member) !== true);
-  const old = tooOld(parts).filter((member) => withoutStatement.includes(member));
+  const old = membersTooOld(parts).filter((member) => withoutStatement.includes(member));
   if (old.length > 0) {
     return refuse(
       'too-old',
@@ -47,29 +47,31 @@ export async function checkMembers(
     );
   }
   if (isFenced || isOperator(self)) return ok(undefined);
-  const uses = await Promise.all(withoutStatement.map((member) => isUsing(parts, pool, member)));
-  const busy = withoutStatement.filter((_, at) => uses[at]);
-  if (busy.length > 0) {
+  const usesPool = await Promise.all(
+    withoutStatement.map((member) => isUsingPool(parts, pool, member)),
+  );
+  const membersUsingPool = withoutStatement.filter((_, at) => usesPool[at]);
+  if (membersUsingPool.length > 0) {
     return refuse(
       'not-operator',
-      `Only an operator may fence pool ${pool}, because it is already in use on ${busy.join(', ')}. Run "hedgerow migration begin ${pool}" on an operator host, then repeat this command. Nothing was changed.`,
+      `Only an operator may fence pool ${pool}, because it is already in use on ${membersUsingPool.join(', ')}. Run "hedgerow migration begin ${pool}" on an operator host, then repeat this command. Nothing was changed.`,
     );
   }
   return ok(undefined);
 }
 
 /** Connected members that have not announced that they obey fences. */
-export function tooOld(parts: Parts): readonly MemberId[] {
+export function membersTooOld(parts: Parts): readonly MemberId[] {
   return outdatedMembers(parts, fenceLevel).old;
 }
 
-async function isUsing(parts: Parts, pool: string, member: MemberId): Promise<boolean> {
+async function isUsingPool(parts: Parts, pool: string, member: MemberId): Promise<boolean> {
   const reply = await queryNode(parts, member);
   return reply?.pools.some((each) => each.pool === pool && each.used > 0) === true;
 }
 
 /** Members that are not connected and would have to confirm a new fence over `range`. In a large cluster most are not connected, so none count. */
-export function unreachable(
+export function unreachableForFence(
   parts: Parts,
   position: MigrationFacts,
   range: readonly Prefix[],
@@ -81,7 +83,7 @@ export function unreachable(
 }
 
 /** Returns the refusal for members that have not confirmed a fence. `consequence` says what has taken effect so far. */
-export function unconfirmed(
+export function refuseUnconfirmed(
   pool: string,
   members: readonly MemberId[],
   consequence: string,
@@ -137,12 +139,15 @@ export async function checkUnused(
 // Guarantee: the end is refused while a member finds an address of the old allocator, cannot inspect all its network namespaces, or
 // does not answer. A member answers with CBOR `[unseen, [pool, ...]]`: what it could not inspect, and the pools with such an address.
 
-const maxUnseen = 1_000;
-const shape = z.tuple([z.string().max(maxUnseen), z.array(z.string().max(63)).max(256)]);
-type Answer = z.infer<typeof shape>;
+const maxUnseenLength = 1_000;
+const answerSchema = z.tuple([
+  z.string().max(maxUnseenLength),
+  z.array(z.string().max(63)).max(256),
+]);
+type Answer = z.infer<typeof answerSchema>;
 
 const maxNamedMembers = 5;
-const noAnswer = 'it does not answer, or its agent is too old to check';
+const noAnswerText = 'it does not answer, or its agent is too old to check';
 
 /**
  * Looks for orphaned addresses on this host, and encodes the reply to the operator that is about to end a migration.
@@ -153,7 +158,7 @@ export async function answerScanRequest(parts: Parts): Promise<Uint8Array> {
 
 async function scanForOrphans(parts: Parts): Promise<Answer> {
   const pools = [...(parts.shell.state.fences?.keys() ?? [])];
-  const [{ unseen = '' }, ...found] = await Promise.all([
+  const [{ unseen: inspectionProblem = '' }, ...found] = await Promise.all([
     addressesSeen(),
     ...pools.map((pool) => holdOrphans(parts, pool)),
   ]);
@@ -161,17 +166,17 @@ async function scanForOrphans(parts: Parts): Promise<Answer> {
   // An unfinished import also keeps the migration open, even if this check found no orphaned address. The periodic
   // check may have found one first, and the operator may not have received that fence statement yet.
   const running = pools.filter((pool, at) => found[at] || isImporting(parts, pool));
-  return [unseen.slice(0, maxUnseen), running];
+  return [inspectionProblem.slice(0, maxUnseenLength), running];
 }
 
 async function requestScan(parts: Parts, member: MemberId): Promise<Answer | undefined> {
   if (member === parts.shell.state.member) return scanForOrphans(parts);
   const bytes = await parts.transport.requestScan(member);
-  return bytes && decodeAnswer(shape, bytes);
+  return bytes && decodeAnswer(answerSchema, bytes);
 }
 
-/** Refuses to end a migration unless each member finds no orphaned address. Codes: `not-imported`, `blind`. */
-export async function checkEnd(
+/** Refuses to end a migration unless each member finds no orphaned address. Codes: `not-imported`, `uninspectedMembers`. */
+export async function checkMigrationEnd(
   parts: Parts,
   request: Extract<MigrationStep, { step: 'end' }>,
 ): Promise<Result<void>> {
@@ -190,14 +195,15 @@ export async function checkEnd(
       `The old allocator of pool ${pool} may still run on ${running.join(', ')}: a container there has an address of its range that Hedgerow did not allocate. Run "hedgerow import" there again. The migration stays open.`,
     );
   }
-  const blind = members.flatMap((member, at) => {
+  const uninspectedMembers = members.flatMap((member, at) => {
     // With `force`, the operator has confirmed that a member which never ran `hedgerow import` has no old containers.
-    const unseen = answers[at]?.[0] ?? (stageOf(fence, member) === 'none' ? '' : noAnswer);
-    return unseen === '' ? [] : [`${member} (${unseen})`];
+    const inspectionProblem =
+      answers[at]?.[0] ?? (stageOf(fence, member) === 'none' ? '' : noAnswerText);
+    return inspectionProblem === '' ? [] : [`${member} (${inspectionProblem})`];
   });
-  if (blind.length === 0 || ignoreBlind) return ok(undefined);
+  if (uninspectedMembers.length === 0 || ignoreBlind) return ok(undefined);
   return refuse(
     'blind',
-    `Cannot check for containers of the old allocator of pool ${pool} on ${listed(blind, maxNamedMembers)}. Their addresses could be allocated twice. Run "hedgerow doctor" there, and repeat this command. If you have checked those hosts yourself, add \`ignoreBlind\`. The migration stays open.`,
+    `Cannot check for containers of the old allocator of pool ${pool} on ${listed(uninspectedMembers, maxNamedMembers)}. Their addresses could be allocated twice. Run "hedgerow doctor" there, and repeat this command. If you have checked those hosts yourself, add \`ignoreBlind\`. The migration stays open.`,
   );
 }

@@ -36,16 +36,16 @@ import { single } from '../../support/addresses.ts';
 import { warnOfUnknown } from '../../support/unknownOptions.ts';
 import type { Parts } from '../runtime/parts.ts';
 import { allPools } from '../runtime/poolKinds.ts';
-import { migrationOf, migrationsOf } from '../status/migrations.ts';
-import { withNames } from '../status/reports.ts';
-import { type Binding, type Kinds, stopped } from './guard.ts';
+import { migrationReport, migrationReports } from '../status/migrations.ts';
+import { withMemberNames } from '../status/reports.ts';
+import { type ArgumentKinds, type MethodContext, refuseStopped } from './guard.ts';
 import {
-  checkEnd,
   checkMembers,
+  checkMigrationEnd,
   checkUnused,
-  tooOld,
-  unconfirmed,
-  unreachable,
+  membersTooOld,
+  refuseUnconfirmed,
+  unreachableForFence,
 } from './migratingMembers.ts';
 
 /** The fields of all kinds of `MigrationStep`. */
@@ -64,15 +64,15 @@ const stepOptions = [
 ];
 
 /** Creates the agent's methods for migrations. */
-export function migrationMethods({ parts, ending }: Binding): MigrationMethods {
+export function migrationMethods({ parts, stopSignal }: MethodContext): MigrationMethods {
   return {
-    migrations: () => migrationsOf(parts),
+    migrations: () => migrationReports(parts),
     migrate: async (step) => {
       const optionsCheck = checkOptions({ step }, { step: 'an object' });
       if (!optionsCheck.ok) return optionsCheck;
       warnOfUnknown('migrate', step, stepOptions);
-      const taken = ending.aborted ? stopped() : await migrate(parts, step, ending);
-      return ending.aborted && !taken.ok ? stopped() : taken;
+      const result = stopSignal.aborted ? refuseStopped() : await migrate(parts, step, stopSignal);
+      return stopSignal.aborted && !result.ok ? refuseStopped() : result;
     },
   };
 }
@@ -80,44 +80,44 @@ export function migrationMethods({ parts, ending }: Binding): MigrationMethods {
 /** The time limit of a step. It leaves room for a last check of 1 s within the 10 s that commands wait for the API. */
 const stepTimeoutMs = 8_000;
 const pollIntervalMs = 20;
-const spreadMs = 3_000;
+const propagationTimeoutMs = 3_000;
 /** An agent that has just connected announces its feature level within this time. */
-const announceMs = 3_000;
+const announceTimeoutMs = 3_000;
 /** The time allowed for the members' last search for orphaned addresses, which follows the end of a migration. */
 const finalScanMs = 1_000;
 
 /** Waits for a condition. False when the time of this call is up or the agent has stopped. */
-type Until = (condition: () => boolean) => Promise<boolean>;
+type WaitUntil = (condition: () => boolean) => Promise<boolean>;
 
-type Fencing = Extract<FenceStep, { range: unknown }>;
+type RangeStep = Extract<FenceStep, { range: unknown }>;
 
 /** See `Agent.migrate`. */
 async function migrate(
   parts: Parts,
   request: MigrationStep,
-  stopped: AbortSignal,
+  stopSignal: AbortSignal,
 ): Promise<Result<MigrationReport>> {
   const { admissions } = parts.env.replica;
   const step = readStep(request, allPools(parts), admissions.mayOrder(parts.state.key.member));
   if (!step.ok) return step;
   const deadlineMs = performance.now() + stepTimeoutMs;
-  const until: Until = async (condition) => {
-    while (!stopped.aborted && !condition() && performance.now() < deadlineMs)
+  const waitUntil: WaitUntil = async (condition) => {
+    while (!stopSignal.aborted && !condition() && performance.now() < deadlineMs)
       await sleep(pollIntervalMs);
-    return !stopped.aborted && condition();
+    return !stopSignal.aborted && condition();
   };
   const { pool } = request;
-  const checked = request.step === 'end' ? await checkEnd(parts, request) : ok(undefined);
-  if (!checked.ok) return refuse(checked.error.code, withNames(parts, checked.error.message));
-  const done =
+  const checked = request.step === 'end' ? await checkMigrationEnd(parts, request) : ok(undefined);
+  if (!checked.ok) return refuse(checked.error.code, withMemberNames(parts, checked.error.message));
+  const result =
     step.value.step === 'begin' || step.value.step === 'undo'
-      ? await fence(parts, request, step.value, until)
-      : await state(parts, pool, step.value, until);
-  if (!done.ok) return refuse(done.error.code, withNames(parts, done.error.message));
-  if (request.step === 'end') await untilSpread(parts, pool, until);
+      ? await raiseFence(parts, request, step.value, waitUntil)
+      : await recordStep(parts, pool, step.value, waitUntil);
+  if (!result.ok) return refuse(result.error.code, withMemberNames(parts, result.error.message));
+  if (request.step === 'end') await awaitEndConfirmations(parts, pool, waitUntil);
   // Scan the host again: the import has claimed the held addresses whose containers still run.
   if (request.step === 'imported') await parts.tasks.kernel.check();
-  const report = migrationOf(parts, pool);
+  const report = migrationReport(parts, pool);
   return report === undefined
     ? refuse('not-migrating', `Pool ${pool} has no migration.`)
     : ok(report);
@@ -127,82 +127,89 @@ async function migrate(
  * Waits briefly for connected members to confirm the end of a migration, and to hold any orphaned addresses. The report
  * then names only the members that have a problem.
  */
-async function untilSpread(parts: Parts, pool: string, until: Until): Promise<void> {
-  const untilMs = performance.now() + spreadMs;
+async function awaitEndConfirmations(
+  parts: Parts,
+  pool: string,
+  waitUntil: WaitUntil,
+): Promise<void> {
+  const untilMs = performance.now() + propagationTimeoutMs;
   const isBehind = ({ member, isConfirmed }: MigratingMember): boolean =>
     !isConfirmed && parts.shell.state.peers.get(member)?.connected === true;
-  await until(
-    () => performance.now() >= untilMs || !migrationOf(parts, pool)?.members.some(isBehind),
+  await waitUntil(
+    () => performance.now() >= untilMs || !migrationReport(parts, pool)?.members.some(isBehind),
   );
   const scanDeadlineMs = performance.now() + finalScanMs;
-  if (positionIn(parts, pool).members().length > 1)
-    await until(() => performance.now() >= scanDeadlineMs);
+  if (migrationPosition(parts, pool).members().length > 1)
+    await waitUntil(() => performance.now() >= scanDeadlineMs);
 }
 
-function positionIn({ shell, env }: Parts, pool: string): MigrationFacts {
+function migrationPosition({ shell, env }: Parts, pool: string): MigrationFacts {
   return migrationState(shell.state, env, pool);
 }
 
 /** Takes a migration step, and waits until its fence statement is stored and plugins have the new fence. */
-async function state(
+async function recordStep(
   parts: Parts,
   pool: string,
   step: FenceStep,
-  until: Until,
+  waitUntil: WaitUntil,
 ): Promise<Result<void>> {
   const node = parts.shell.state;
   const isIdle = (): boolean =>
     node.booted && !node.isInDoubt && !isFencePending(node) && parts.poolFiles.isFencePublished();
   // Check in a loop, because another call may take a migration step just after the wait ends.
-  while (!isIdle()) if (!(await until(isIdle))) return notReady();
-  const next = statementAfterStep(positionIn(parts, pool), step);
+  while (!isIdle()) if (!(await waitUntil(isIdle))) return refuseNotReady();
+  const next = statementAfterStep(migrationPosition(parts, pool), step);
   if (!next.ok) return refuse(next.error.code, `${next.error.message} Nothing was changed.`);
   parts.shell.dispatch({ type: 'migration', pool, step });
-  return (await until(isIdle)) ? ok(undefined) : notReady();
+  return (await waitUntil(isIdle)) ? ok(undefined) : refuseNotReady();
 }
 
-function notReady(): Result<never> {
+function refuseNotReady(): Result<never> {
   return refuse(
     'not-ready',
     'This host cannot record the step: it is still starting, is in quarantine, or cannot write to its database or run directory. "hedgerow status" shows which. Then repeat this command.',
   );
 }
 
-async function fence(
+async function raiseFence(
   parts: Parts,
   request: MigrationStep,
-  step: Fencing,
-  until: Until,
+  step: RangeStep,
+  waitUntil: WaitUntil,
 ): Promise<Result<void>> {
   const { pool } = request;
-  const now = (): MigrationFacts => positionIn(parts, pool);
+  const position = (): MigrationFacts => migrationPosition(parts, pool);
   const isUndo = step.step === 'undo';
-  const wasOwn = coversAll(now().fence?.own ?? [], step.range);
-  const allowed = statementAfterStep(now(), step);
+  const wasOwnRange = coversAll(position().fence?.own ?? [], step.range);
+  const allowed = statementAfterStep(position(), step);
   if (!allowed.ok)
     return refuse(allowed.error.code, `${allowed.error.message} Nothing was changed.`);
-  const absent = (): readonly string[] => unreachable(parts, now(), step.range);
-  if (!(await until(() => absent().length === 0)))
-    return unconfirmed(pool, absent(), 'Nothing was changed.');
-  const announcedMs = performance.now() + announceMs;
-  await until(() => tooOld(parts).length === 0 || performance.now() >= announcedMs);
-  const able = await checkMembers(parts, now(), step.range);
-  const stated = able.ok ? await state(parts, pool, step, until) : able;
-  if (!stated.ok) return stated;
-  const isLifted = (): boolean => !coversAll(now().fence?.range ?? [], step.range);
-  await until(() => isLifted() || unconfirmedMembers(now(), isUndo).length === 0);
-  if (isLifted()) return lifted(now());
-  const missing = unconfirmedMembers(now(), isUndo);
-  if (missing.length > 0) return unconfirmed(pool, missing, 'The fence stays in place meanwhile.');
-  const isChecked = request.step === 'undo' && request.force !== true && !wasOwn;
-  return isChecked ? checkUnused(parts, now(), step.range) : ok(undefined);
+  const absent = (): readonly string[] => unreachableForFence(parts, position(), step.range);
+  if (!(await waitUntil(() => absent().length === 0)))
+    return refuseUnconfirmed(pool, absent(), 'Nothing was changed.');
+  const announceDeadlineMs = performance.now() + announceTimeoutMs;
+  await waitUntil(
+    () => membersTooOld(parts).length === 0 || performance.now() >= announceDeadlineMs,
+  );
+  const membersCheck = await checkMembers(parts, position(), step.range);
+  const recorded = membersCheck.ok ? await recordStep(parts, pool, step, waitUntil) : membersCheck;
+  if (!recorded.ok) return recorded;
+  const isFenceLifted = (): boolean => !coversAll(position().fence?.range ?? [], step.range);
+  await waitUntil(() => isFenceLifted() || unconfirmedMembers(position(), isUndo).length === 0);
+  if (isFenceLifted()) return refuseLiftedFence(position());
+  const missing = unconfirmedMembers(position(), isUndo);
+  if (missing.length > 0)
+    return refuseUnconfirmed(pool, missing, 'The fence stays in place meanwhile.');
+  const isChecked = request.step === 'undo' && request.force !== true && !wasOwnRange;
+  return isChecked ? checkUnused(parts, position(), step.range) : ok(undefined);
 }
 
 /**
  * Returns the refusal for a fence that did not take effect. Either an operator ended the migration meanwhile, or the
  * pool is already in use and this node is not an operator.
  */
-function lifted({ pool, fence }: MigrationFacts): Result<never> {
+function refuseLiftedFence({ pool, fence }: MigrationFacts): Result<never> {
   if (fence?.state === 'ended') {
     return refuse(
       'not-migrating',
@@ -215,7 +222,7 @@ function lifted({ pool, fence }: MigrationFacts): Result<never> {
   );
 }
 
-const fieldsOf: Readonly<Record<MigrationStep['step'], Kinds>> = {
+const fieldsByStep: Readonly<Record<MigrationStep['step'], ArgumentKinds>> = {
   begin: {
     range: 'a list of texts?',
     isNewPool: 'true or false?',
@@ -238,20 +245,20 @@ function readStep(
   pools: readonly Pool[],
   isOperator: boolean,
 ): Result<FenceStep> {
-  if (!Object.hasOwn(fieldsOf, step.step)) {
-    return refuse('bad-option', `step must be one of ${Object.keys(fieldsOf).join(', ')}.`);
+  if (!Object.hasOwn(fieldsByStep, step.step)) {
+    return refuse('bad-option', `step must be one of ${Object.keys(fieldsByStep).join(', ')}.`);
   }
   const optionsCheck = checkOptions<Readonly<Record<string, unknown>>>(step, {
     pool: 'a text',
     step: 'a text',
-    ...fieldsOf[step.step],
+    ...fieldsByStep[step.step],
   });
   if (!optionsCheck.ok) return optionsCheck;
   const pool = pools.find(({ name }) => name === step.pool);
   if (pool?.durable) return refuseFence();
-  if (pool !== undefined) return inPool(step, prefixOf(pool.prefix));
+  if (pool !== undefined) return parseStepInPool(step, prefixOf(pool.prefix));
   if (step.step === 'begin' && step.isNewPool === true && /^[a-z0-9-]{1,63}$/.test(step.pool)) {
-    if (isOperator) return inPool(step, undefined);
+    if (isOperator) return parseStepInPool(step, undefined);
     return refuse(
       'not-operator',
       'Only an operator may fence a new pool. Run this command on an operator host.',
@@ -261,7 +268,7 @@ function readStep(
   return refuse('unknown-pool', `No pool is named "${step.pool}". There are: ${names}.`);
 }
 
-function inPool(step: MigrationStep, pool: Prefix | undefined): Result<FenceStep> {
+function parseStepInPool(step: MigrationStep, pool: Prefix | undefined): Result<FenceStep> {
   if (step.step === 'end') return ok(step);
   if (step.step === 'begin' || step.step === 'undo') {
     const range = readRange(step.range ?? (pool === undefined ? [] : [formatPrefix(pool)]), pool);
@@ -280,7 +287,7 @@ function readRange(texts: readonly string[], pool: Prefix | undefined): Result<r
   for (const text of texts) {
     const prefix = parsePrefix(text);
     if (!prefix.ok) return refuse('bad-option', `range: ${prefix.error.message}`);
-    if (pool !== undefined && !overlaps(pool, prefix.value)) return outside(text, pool);
+    if (pool !== undefined && !overlaps(pool, prefix.value)) return refuseOutsidePool(text, pool);
     range.push(prefix.value);
   }
   return ok(mergePrefixes(pool === undefined ? range : clipToPool(pool, range)));
@@ -294,12 +301,12 @@ function readAddresses(
   for (const text of texts) {
     const address = parseAddress(text);
     if (!address.ok) return refuse('bad-option', `held: ${address.error.message}`);
-    if (pool !== undefined && !contains(pool, address.value)) return outside(text, pool);
+    if (pool !== undefined && !contains(pool, address.value)) return refuseOutsidePool(text, pool);
     addresses.push(single(address.value));
   }
   return ok(addresses);
 }
 
-function outside(text: string, pool: Prefix): Result<never> {
+function refuseOutsidePool(text: string, pool: Prefix): Result<never> {
   return refuse('bad-option', `${text} is outside the pool, which is ${formatPrefix(pool)}.`);
 }

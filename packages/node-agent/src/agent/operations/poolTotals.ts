@@ -9,33 +9,36 @@ import type { MissingMember, PoolTotals } from '../../contract/clusterView.ts';
 import { inTurns, type Steps } from '../../support/turns.ts';
 import type { Parts } from '../runtime/parts.ts';
 import { allPools } from '../runtime/poolKinds.ts';
-import { namedIn } from '../status/peers.ts';
+import { namedMember } from '../status/peers.ts';
 import { queryMember, type Replies } from './addressQueries.ts';
-import { noCounts, states } from './localTotals.ts';
+import { states, zeroCounts } from './localTotals.ts';
 import { sharedTotals } from './sharedViews.ts';
 
-type Known = Map<MemberId, { atMs: number; reply: Replies['totals'] | MissingMember['reason'] }>;
+type ReplyCache = Map<
+  MemberId,
+  { atMs: number; reply: Replies['totals'] | MissingMember['reason'] }
+>;
 
-const [concurrency, largeCluster, pollTimeoutMs] = [16, 64, 7000];
+const [concurrency, largeClusterSize, pollTimeoutMs] = [16, 64, 7000];
 
 /**
  * Returns a function that polls the members for pool totals. Concurrent calls share one poll. In a large cluster the
  * poll continues after the call returns, so that the next call finds the replies.
  */
 export function createTotals(parts: Parts): () => Promise<readonly PoolTotals[]> {
-  const known: Known = new Map();
+  const replyCache: ReplyCache = new Map();
   let polling: Promise<void> | undefined;
   async function poll(): Promise<void> {
     const { view } = parts.env.replica;
     const owners = new Set(parts.pools.flatMap(({ name }) => [...view.shares(name).keys()]));
-    const oldestMs = performance.now() - (owners.size > largeCluster ? owners.size * 500 : 0);
-    for (const [member, { atMs, reply }] of known)
-      if (atMs <= oldestMs || typeof reply === 'string') known.delete(member);
-    const queue = [...owners].filter((member) => !known.has(member)).values();
+    const oldestMs = performance.now() - (owners.size > largeClusterSize ? owners.size * 500 : 0);
+    for (const [member, { atMs, reply }] of replyCache)
+      if (atMs <= oldestMs || typeof reply === 'string') replyCache.delete(member);
+    const queue = [...owners].filter((member) => !replyCache.has(member)).values();
     async function work(): Promise<void> {
       for (const member of queue) {
         const reply = await queryMember(parts, member, { type: 'totals' });
-        known.set(member, { atMs: performance.now(), reply });
+        replyCache.set(member, { atMs: performance.now(), reply });
       }
     }
     await Promise.all(Array.from({ length: concurrency }, work));
@@ -45,10 +48,10 @@ export function createTotals(parts: Parts): () => Promise<readonly PoolTotals[]>
       polling = undefined;
     });
     await Promise.race([polling, sleep(pollTimeoutMs, undefined, { ref: false })]);
-    const replies = new Map(known);
+    const replies = new Map(replyCache);
     return Promise.all(
       allPools(parts).map((pool) =>
-        pool.durable ? sharedTotals(parts, pool) : inTurns(addUp(parts, pool, replies)),
+        pool.durable ? sharedTotals(parts, pool) : inTurns(sumPoolTotals(parts, pool, replies)),
       ),
     );
   };
@@ -56,34 +59,37 @@ export function createTotals(parts: Parts): () => Promise<readonly PoolTotals[]>
 
 const minBigInt = (a: bigint, b: bigint): bigint => (a < b ? a : b);
 
-function* addUp({ env }: Parts, pool: Pool, known: Known): Steps<PoolTotals> {
-  const book = bookPool(pool);
+function* sumPoolTotals({ env }: Parts, pool: Pool, replyCache: ReplyCache): Steps<PoolTotals> {
+  const selectionPool = bookPool(pool);
   const shares = new Map(env.replica.view.shares(pool.name));
   const owned = new Map<MemberId, bigint>();
   for (const { owner, prefix } of [...env.replica.view.pieces(pool.name)]) {
-    owned.set(owner, (owned.get(owner) ?? 0n) + countAllocatable(book, prefixOf(prefix)));
+    owned.set(owner, (owned.get(owner) ?? 0n) + countAllocatable(selectionPool, prefixOf(prefix)));
     yield;
   }
-  const sum = noCounts();
+  const sum = zeroCounts();
   const missing: MissingMember[] = [];
   for (const [member, allocatable] of owned) {
-    const reply = known.get(member)?.reply ?? 'pending';
+    const reply = replyCache.get(member)?.reply ?? 'pending';
     const isMissing = typeof reply === 'string';
-    const counts = (!isMissing && reply.find((each) => each.pool === pool.name)) || noCounts();
+    const counts = (!isMissing && reply.find((each) => each.pool === pool.name)) || zeroCounts();
     sum.disallowed += minBigInt(
       counts.disallowed,
       (shares.get(member) ?? allocatable) - allocatable,
     );
-    let left = allocatable;
+    let remaining = allocatable;
     for (const state of states) {
-      const count = minBigInt(counts[state], left);
+      const count = minBigInt(counts[state], remaining);
       sum[state] += count;
-      left -= count;
+      remaining -= count;
     }
-    if (isMissing || left > 0n)
-      missing.push({ ...namedIn(env, member), reason: isMissing ? reply : 'unconfirmed' });
+    if (isMissing || remaining > 0n)
+      missing.push({ ...namedMember(env, member), reason: isMissing ? reply : 'unconfirmed' });
   }
-  const [size, allocatable] = [sizeOf(book.prefix), countAllocatable(book, book.prefix)];
+  const [size, allocatable] = [
+    sizeOf(selectionPool.prefix),
+    countAllocatable(selectionPool, selectionPool.prefix),
+  ];
   return {
     pool: pool.name,
     size: `${size}`,
@@ -94,7 +100,7 @@ function* addUp({ env }: Parts, pool: Pool, known: Known): Steps<PoolTotals> {
     withheld: `${sum.withheld}`,
     free: `${sum.free}`,
     neverAllocatable: `${size - allocatable - sum.disallowed}`,
-    unknown: `${states.reduce((left, state) => left - sum[state], allocatable)}`,
+    unknown: `${states.reduce((remaining, state) => remaining - sum[state], allocatable)}`,
     missing,
   };
 }

@@ -60,17 +60,17 @@ import { suggest } from '../../support/suggest.ts';
 import { addressCount, escapeInvisible } from '../../support/text.ts';
 import { checkLevel } from '../admission/levels.ts';
 import { effectiveCooldownMs } from '../runtime/assemble.ts';
-import { stepsFor } from '../runtime/audience.ts';
+import { adviceTexts } from '../runtime/audience.ts';
 import type { Parts } from '../runtime/parts.ts';
 import { allPools } from '../runtime/poolKinds.ts';
 import { emptyZonesOf, outsideZoneOf, zoneChangeWarnings } from '../status/zones.ts';
-import type { Binding } from './guard.ts';
+import type { MethodContext } from './guard.ts';
 import { checkAuthority } from './members.ts';
 
-type Needs = Pick<Parts, 'env' | 'genesis' | 'options' | 'runDirectory' | 'shell' | 'state'>;
+type Dependencies = Pick<Parts, 'env' | 'genesis' | 'options' | 'runDirectory' | 'shell' | 'state'>;
 
 /** Creates the agent's methods for pools. */
-export function poolMethods({ guard }: Binding): PoolMethods {
+export function poolMethods({ guard }: MethodContext): PoolMethods {
   return {
     pools: guard(listPools, {}),
     planPool: guard(planPool, { name: 'a text', changes: 'a list of texts', writer: 'a text' }),
@@ -83,28 +83,28 @@ const keys = poolProperties.flatMap(({ key, alias }) => (alias === undefined ? k
 const keysText = `The properties are: ${keys.join(', ')}.`;
 
 /** See `Agent.pools`. */
-function listPools(parts: Needs): readonly PoolReport[] {
-  return allPools(parts).map((pool) => reportOf(parts, pool));
+function listPools(parts: Dependencies): readonly PoolReport[] {
+  return allPools(parts).map((pool) => poolReport(parts, pool));
 }
 
 /** See `Agent.planPool`. */
 function planPool(
-  parts: Needs & Pick<Parts, 'sharedNames'>,
+  parts: Dependencies & Pick<Parts, 'sharedNames'>,
   name: string,
   changes: readonly string[],
   writer: MemberId,
 ): Result<PoolPlan> {
   const pool = allPools(parts).find((each) => each.name === name);
   if (pool === undefined) return unknownPool(parts, name);
-  const known = checkKeys(changes);
-  if (!known.ok) return known;
+  const keysCheck = checkKeys(changes);
+  if (!keysCheck.ok) return keysCheck;
   const properties = parseProperties(pool, changes);
   if (!properties.ok) return refuseUnchanged(properties.error);
   const { pools } = parts.env.replica;
   const allowed = checkAuthority(parts.env, writer);
   if (!allowed.ok) return allowed;
   const next = Pools.preview(pools, pool, properties.value);
-  const [before, after] = [reportOf(parts, pool), reportOf(parts, next)];
+  const [before, after] = [poolReport(parts, pool), poolReport(parts, next)];
   if (JSON.stringify(before) === JSON.stringify(after)) {
     const growthHint =
       pool.grownFrom === undefined
@@ -114,23 +114,26 @@ function planPool(
       pool.zone !== undefined && properties.value.disabled === null
         ? ` It serves only zone ${pool.zone.join(' and ')}. On other hosts, an older plugin calls it disabled: upgrade that plugin.`
         : '';
-    return unchanged('same', `Pool ${name} already has these properties.${growthHint}${zones}`);
+    return refuseNoChange(
+      'same',
+      `Pool ${name} already has these properties.${growthHint}${zones}`,
+    );
   }
   // Validate again, because a grown pool's retained reserved addresses count against the limit on exclusions.
-  const sound = parseProperties(next, []);
-  if (!sound.ok) return refuseUnchanged(sound.error);
-  const free = checkGateway(parts, before, after);
-  if (!free.ok) return free;
-  const [lost] = pool.durable ? [] : ownerless(parts, pool, next);
-  if (lost !== undefined) {
-    const text = formatPrefix(lost);
-    return unchanged(
+  const validated = parseProperties(next, []);
+  if (!validated.ok) return refuseUnchanged(validated.error);
+  const gatewayCheck = checkGateway(parts, before, after);
+  if (!gatewayCheck.ok) return gatewayCheck;
+  const [ownerlessPrefix] = pool.durable ? [] : ownerlessPrefixes(parts, pool, next);
+  if (ownerlessPrefix !== undefined) {
+    const text = formatPrefix(ownerlessPrefix);
+    return refuseNoChange(
       'ownerless',
       `${text} was excluded when pool ${name} was created, so no host owns it or can allocate from it. Keep it excluded: add exclude+=${text}.`,
     );
   }
-  const readable = checkSettings(parts, properties.value);
-  if (!readable.ok) return readable;
+  const levelCheck = checkSettings(parts, properties.value);
+  if (!levelCheck.ok) return levelCheck;
   const { network } = parts.state.store.identity;
   const sequence = pools.nextSequence(pool);
   const change = { network, pool: name, sequence, properties: properties.value };
@@ -139,7 +142,7 @@ function planPool(
     before,
     after,
     warnings: [
-      ...warningsOf(before, next),
+      ...oldGatewayWarnings(before, next),
       ...newRangeWarnings(pool, next),
       ...zoneChangeWarnings(parts, pool, next),
       ...droppedWarnings(pool, next, changes),
@@ -154,32 +157,32 @@ function checkGateway(
   before: PoolReport,
   { name, durable, gateway = 'none' }: PoolReport,
 ): Result<void> {
-  const isMoved = durable && gateway !== 'none' && gateway !== before.gateway;
-  const holder = isMoved ? sharedNames.table.byAddress(name, gateway) : undefined;
+  const isGatewayChanged = durable && gateway !== 'none' && gateway !== before.gateway;
+  const holder = isGatewayChanged ? sharedNames.table.byAddress(name, gateway) : undefined;
   if (holder === undefined) return ok(undefined);
-  return unchanged(
+  return refuseNoChange(
     'taken',
     `${gateway} cannot become the gateway of pool ${name}, because "${escapeInvisible(holder.name)}" holds it. Release that name, or choose another address.`,
   );
 }
 
 /** Refuses settings that some member's agent could not read, and names them. Codes: those of `checkLevel`. */
-function checkSettings(parts: Needs, settings: Pool | Properties): Result<void> {
-  const newer = poolProperties
+function checkSettings(parts: Dependencies, settings: Pool | Properties): Result<void> {
+  const newerKeys = poolProperties
     .filter(({ field }) => field in settings && levelOfPool({ [field]: null }) > 0)
     .map(({ key }) => `"${key}"`);
-  if ('durable' in settings) newer.unshift('"durable"');
-  return checkLevel(parts, levelOfPool(settings), `Setting ${newer.join(' and ')}`);
+  if ('durable' in settings) newerKeys.unshift('"durable"');
+  return checkLevel(parts, levelOfPool(settings), `Setting ${newerKeys.join(' and ')}`);
 }
 
 /** The refusal of a name that no pool has. */
-function unknownPool(parts: Needs, name: string): Result<never> {
+function unknownPool(parts: Dependencies, name: string): Result<never> {
   const names = allPools(parts).map((pool) => pool.name);
   const guess = suggest(name, names);
-  const meant = guess === undefined ? '' : ` Did you mean "${guess}"?`;
-  return unchanged(
+  const suggestion = guess === undefined ? '' : ` Did you mean "${guess}"?`;
+  return refuseNoChange(
     'unknown-pool',
-    `No pool is named "${name}".${meant} There are: ${names.join(', ')}.`,
+    `No pool is named "${name}".${suggestion} There are: ${names.join(', ')}.`,
   );
 }
 
@@ -189,25 +192,25 @@ function unknownPool(parts: Needs, name: string): Result<never> {
  */
 function checkKeys(changes: readonly string[]): Result<void> {
   const settings = splitSettings(changes);
-  if (settings.length === 0) return unchanged('bad-pool', `Specify a change. ${keysText}`);
+  if (settings.length === 0) return refuseNoChange('bad-pool', `Specify a change. ${keysText}`);
   for (const { key, value } of settings) {
     if (value === undefined) {
-      return unchanged('bad-pool', `"${key}" is not KEY=VALUE, as in gateway=192.0.2.254.`);
+      return refuseNoChange('bad-pool', `"${key}" is not KEY=VALUE, as in gateway=192.0.2.254.`);
     }
     if (findSetting(key) !== undefined || fixedKeys.includes(key)) continue;
     const guess = suggest(key, keys);
-    const meant = guess === undefined ? '' : ` Did you mean "${guess}"?`;
-    return unchanged('bad-pool', `Unknown pool property "${key}".${meant} ${keysText}`);
+    const suggestion = guess === undefined ? '' : ` Did you mean "${guess}"?`;
+    return refuseNoChange('bad-pool', `Unknown pool property "${key}".${suggestion} ${keysText}`);
   }
   return ok(undefined);
 }
 
-function unchanged(code: string, message: string): Result<never> {
+function refuseNoChange(code: string, message: string): Result<never> {
   return refuse(code, `${message} Nothing was changed.`);
 }
 
 /** The pool as this node sees it. */
-function reportOf(parts: Needs, pool: Pool): PoolReport {
+function poolReport(parts: Dependencies, pool: Pool): PoolReport {
   const { name, prefix, blockLength, subnet } = pool;
   const { state } = parts.shell;
   const router = pool.gateway === 'none' ? undefined : gatewayOf(bookPool(pool));
@@ -237,20 +240,20 @@ function reportOf(parts: Needs, pool: Pool): PoolReport {
 
 /** Allocated addresses that the pool would no longer allocate. Blocks that cannot have one are not read. */
 function disallowedAllocations(
-  { runDirectory, options }: Needs,
+  { runDirectory, options }: Dependencies,
   pool: Pool,
 ): readonly AddressReport[] {
-  const book = bookPool(pool);
+  const selectionPool = bookPool(pool);
   return runDirectory.addresses((name, prefix) => {
     if (name !== pool.name) return false;
-    if (!contains(book.prefix, prefix) || !servesZone(pool, options.zone)) return true;
-    if (sizeNumber(prefix) > 1) return usableCount(book, prefix) < sizeNumber(prefix);
-    return reservedReason(book, blockOf(book, prefix), prefix) !== undefined;
+    if (!contains(selectionPool.prefix, prefix) || !servesZone(pool, options.zone)) return true;
+    if (sizeNumber(prefix) > 1) return usableCount(selectionPool, prefix) < sizeNumber(prefix);
+    return reservedReason(selectionPool, blockOf(selectionPool, prefix), prefix) !== undefined;
   });
 }
 
 /** The prefixes that the change stops excluding, but that no member owns because the pool was created without them. */
-function ownerless(parts: Needs, before: Pool, after: Pool): readonly Prefix[] {
+function ownerlessPrefixes(parts: Dependencies, before: Pool, after: Pool): readonly Prefix[] {
   const { genesis, env } = parts;
   const initialPrefixes = genesis.founders
     .flatMap(({ prefixes }) => prefixes)
@@ -276,17 +279,17 @@ function newRangeWarnings(before: Pool, after: Pool): readonly string[] {
 /** Reminds the user who isolates a pool that each pool of a dual-stack network has its own setting. */
 function dualStackNotes(all: readonly Pool[], before: Pool, after: Pool): readonly string[] {
   if (before.isolated || !after.isolated) return [];
-  const open = all
+  const unisolatedPools = all
     .filter(({ isolated, durable, routes }) => !isolated && !durable && routes !== 'none')
     .filter(({ prefix }) => prefixOf(prefix).family !== prefixOf(after.prefix).family)
     .map(({ name }) => name);
-  if (open.length === 0) return [];
+  if (unisolatedPools.length === 0) return [];
   return [
-    `If a network uses this pool together with ${open.join(' or ')}, isolate that pool too. Until then, its containers stay reachable there.`,
+    `If a network uses this pool together with ${unisolatedPools.join(' or ')}, isolate that pool too. Until then, its containers stay reachable there.`,
   ];
 }
 
-const droppedMeans = {
+const dropEffectTexts = {
   range: 'no longer allocated automatically',
   static: 'no longer static',
   exclude: 'no longer excluded',
@@ -304,13 +307,13 @@ function droppedWarnings(before: Pool, after: Pool, changes: readonly string[]):
     if (dropped.length === 0) return [];
     const undo = dropped.map((item) => `${key}+=${item}`).join(' ');
     return [
-      `warning: ${key}= replaced the whole list, so these addresses are ${droppedMeans[key]}: ${dropped.join(', ')}. To put them back, run: hedgerow pool set ${before.name} ${undo}`,
+      `warning: ${key}= replaced the whole list, so these addresses are ${dropEffectTexts[key]}: ${dropped.join(', ')}. To put them back, run: hedgerow pool set ${before.name} ${undo}`,
     ];
   });
 }
 
 /** Warns if the former gateway becomes allocatable, because running containers still use it. */
-function warningsOf({ name, gateway = 'none' }: PoolReport, next: Pool): readonly string[] {
+function oldGatewayWarnings({ name, gateway = 'none' }: PoolReport, next: Pool): readonly string[] {
   const address = parseAddress(gateway);
   if (!address.ok || !isAllocatable(next, address.value)) return [];
   return [
@@ -319,32 +322,34 @@ function warningsOf({ name, gateway = 'none' }: PoolReport, next: Pool): readonl
 }
 
 /** See `Agent.planAddition`. */
-function planAddition(parts: Needs, text: string, writer: MemberId): Result<AdditionPlan> {
-  const read = parseNewPools([text], allPools(parts));
-  if (!read.ok) return refuseUnchanged(read.error);
-  const isSized = specifiesBlockLength(text);
-  const [written] = read.value as readonly [Pool];
-  const pool = isSized ? written : withExclusionsKept(parts, written);
+function planAddition(parts: Dependencies, text: string, writer: MemberId): Result<AdditionPlan> {
+  const parsed = parseNewPools([text], allPools(parts));
+  if (!parsed.ok) return refuseUnchanged(parsed.error);
+  const hasBlockSize = specifiesBlockLength(text);
+  const [parsedPool] = parsed.value as readonly [Pool];
+  const pool = hasBlockSize ? parsedPool : withExclusionsKept(parts, parsedPool);
   const { pools } = parts.env.replica;
   const allowed = checkAuthority(parts.env, writer);
   if (!allowed.ok) return allowed;
-  if (allPools(parts).some((each) => isSame(each, pool, isSized))) {
-    return unchanged('same', `Pool ${pool.name} (${pool.prefix}) already exists.`);
+  if (allPools(parts).some((each) => isSamePool(each, pool, hasBlockSize))) {
+    return refuseNoChange('same', `Pool ${pool.name} (${pool.prefix}) already exists.`);
   }
-  const sound = checkPools([...allPools(parts), pool]);
-  if (!sound.ok) {
+  const validated = checkPools([...allPools(parts), pool]);
+  if (!validated.ok) {
     const inner = allPools(parts).find(({ prefix }) => isWider(pool.prefix, prefix));
-    const instead = inner ? `, or ${stepsFor(parts.options).grow(inner.name, pool.prefix)}` : '';
-    return refuseUnchanged({ ...sound.error, message: sound.error.message + instead });
+    const growAdvice = inner
+      ? `, or ${adviceTexts(parts.options).grow(inner.name, pool.prefix)}`
+      : '';
+    return refuseUnchanged({ ...validated.error, message: validated.error.message + growAdvice });
   }
-  const readable = checkSettings(parts, pool);
-  if (!readable.ok) return readable;
+  const levelCheck = checkSettings(parts, pool);
+  if (!levelCheck.ok) return levelCheck;
   const isRequested = pools.wanted.some(
-    ({ body }) => !body.grows && isSame(body.pool, pool, isSized),
+    ({ body }) => !body.grows && isSamePool(body.pool, pool, hasBlockSize),
   );
   const { network } = parts.state.store.identity;
   const addition = { network, sequence: pools.nextSequence(pool), pool };
-  return ok({ addition, isAsked: isRequested, waits: waitsFor(parts) });
+  return ok({ addition, isAsked: isRequested, waits: describeKeystoneWait(parts) });
 }
 
 function isWider(outer: Cidr, inner: Cidr): boolean {
@@ -355,17 +360,22 @@ function isWider(outer: Cidr, inner: Cidr): boolean {
  * Sets `ownsExcluded` on a new pool whose automatic block size would otherwise make its exclusions permanent. If some
  * member's agent is too old to read that field, returns the pool with large blocks instead.
  */
-function withExclusionsKept(parts: Needs, pool: Pool): Pool {
+function withExclusionsKept(parts: Dependencies, pool: Pool): Pool {
   const marked = withLiftableExclusions(pool);
   if (marked === pool || checkSettings(parts, marked).ok) return marked;
   return { ...pool, blockLength: largeBlockLength(pool) };
 }
 
-/** Compares only name, prefix, subnet, `durable` and, if `isSized`, block size. Other properties may have been changed since. */
-function isSame(one: Pool, other: Pool, isSized: boolean): boolean {
+/** Compares only name, prefix, subnet, `durable` and, if `hasBlockSize`, block size. Other properties may have been changed since. */
+function isSamePool(one: Pool, other: Pool, hasBlockSize: boolean): boolean {
   const { name, prefix, blockLength, subnet } = one;
-  const isThere = name === other.name && prefix === other.prefix && one.durable === other.durable;
-  return isThere && (!isSized || blockLength === other.blockLength) && subnet === other.subnet;
+  const isSameDefinition =
+    name === other.name && prefix === other.prefix && one.durable === other.durable;
+  return (
+    isSameDefinition &&
+    (!hasBlockSize || blockLength === other.blockLength) &&
+    subnet === other.subnet
+  );
 }
 
 /** Appends "Nothing was changed." to a refusal from core. */
@@ -374,8 +384,8 @@ function refuseUnchanged({ code, message }: Refusal): Result<never> {
 }
 
 /** Describes the keystone's owner, which adds pools, in words that complete "it waits ...". */
-function waitsFor({ genesis, env, shell, state, options }: Needs): string {
-  const steps = stepsFor(options);
+function describeKeystoneWait({ genesis, env, shell, state, options }: Dependencies): string {
+  const steps = adviceTexts(options);
   const keystone = keystoneOf(genesis);
   const { view, members } = env.replica;
   const piece = keystone && view.lookup(keystone.pool, keystone.prefix);
@@ -386,14 +396,14 @@ function waitsFor({ genesis, env, shell, state, options }: Needs): string {
   }
   const name = shellSafeName(members.get(owner)?.name, owner);
   if (owner === state.key.member) return `for this host: see ${steps.status}`;
-  const whose = `for ${name}, which owns ${prefix} of pool ${piece.pool} and therefore adds pools`;
-  if (shell.state.peers.get(owner)?.connected === true) return whose;
-  return `${whose}, but is unreachable: start it, or ${steps.forget(name)} if it is permanently off`;
+  const ownerText = `for ${name}, which owns ${prefix} of pool ${piece.pool} and therefore adds pools`;
+  if (shell.state.peers.get(owner)?.connected === true) return ownerText;
+  return `${ownerText}, but is unreachable: start it, or ${steps.forget(name)} if it is permanently off`;
 }
 
 /** See `Agent.planGrowth`. */
 function planGrowth(
-  parts: Needs,
+  parts: Dependencies,
   name: string,
   text: string,
   writer: MemberId,
@@ -414,34 +424,34 @@ function planGrowth(
   if (!next.ok) return refuseUnchanged(next.error);
   const grown = next.value;
   // Validate again, because the reserved addresses that the pool retains count against the limit on exclusions.
-  const sound = parseProperties(grown, []);
-  if (!sound.ok) return refuseUnchanged(sound.error);
-  const readable = checkLevel(parts, growthLevel, 'Growing a pool');
-  if (!readable.ok) return readable;
+  const validated = parseProperties(grown, []);
+  if (!validated.ok) return refuseUnchanged(validated.error);
+  const levelCheck = checkLevel(parts, growthLevel, 'Growing a pool');
+  if (!levelCheck.ok) return levelCheck;
   const { network } = parts.state.store.identity;
   return ok({
     addition: { network, sequence: pools.nextSequence(pool), ...request },
     isAsked: pools.wanted.some(
       ({ body }) => body.pool.name === name && body.pool.prefix === prefix,
     ),
-    waits: waitsFor(parts),
-    before: reportOf(parts, pool),
-    after: reportOf(parts, grown),
+    waits: describeKeystoneWait(parts),
+    before: poolReport(parts, pool),
+    after: poolReport(parts, grown),
     warnings: growthWarnings(pool, grown),
   });
 }
 
 function growthWarnings({ name, prefix, subnet }: Pool, grown: Pool): readonly string[] {
-  const ofSubnets = [
+  const subnetWarnings = [
     `Running containers keep their address, their gateway and the subnet ${prefix}. Until they restart, they reach the new addresses only through a default route.`,
     `New containers of CNI and Podman networks get the subnet ${grown.prefix}. On a LAN, the router needs it too. The CNI plugin "bridge" starts no container until its bridge has it: see "Grow a pool" in docs/how-to/pools.md.`,
     `A Docker network keeps its subnet, and allocates none of the new addresses. To use them, create the network again with the subnet ${grown.prefix}.`,
   ];
-  const ofRanges = `The pool keeps its ranges, so it allocates none of the new addresses until you run "hedgerow pool set ${name} range+=FIRST-LAST".`;
-  if (grown.durable) return grown.range === undefined ? [] : [ofRanges];
+  const rangeWarning = `The pool keeps its ranges, so it allocates none of the new addresses until you run "hedgerow pool set ${name} range+=FIRST-LAST".`;
+  if (grown.durable) return grown.range === undefined ? [] : [rangeWarning];
   return [
-    ...(subnet === 'pool' ? ofSubnets : []),
-    ...(grown.range === undefined ? [] : [ofRanges]),
+    ...(subnet === 'pool' ? subnetWarnings : []),
+    ...(grown.range === undefined ? [] : [rangeWarning]),
     ...smallBlockWarnings(grown),
   ];
 }
@@ -452,10 +462,10 @@ function growthWarnings({ name, prefix, subnet }: Pool, grown: Pool): readonly s
  */
 export function smallBlockWarnings({ range: _, ...pool }: Pool): readonly string[] {
   const bits = bitsOf(prefixOf(pool.prefix).family);
-  const [size, fitted] = [2 ** (bits - pool.blockLength), autoBlockLength(pool)];
-  if (size > 8 || pool.blockLength - fitted < 2) return [];
+  const [size, fittedLength] = [2 ** (bits - pool.blockLength), autoBlockLength(pool)];
+  if (size > 8 || pool.blockLength - fittedLength < 2) return [];
   return [
-    `The pool keeps its very small blocks of /${pool.blockLength} (${addressCount(size)} each); a new pool of this size would get /${fitted}. ` +
+    `The pool keeps its very small blocks of /${pool.blockLength} (${addressCount(size)} each); a new pool of this size would get /${fittedLength}. ` +
       'Each block takes a write to a quorum, so many containers start more slowly, and routes can multiply. ' +
       'For larger blocks, add a pool with "hedgerow pool add NAME=CIDR" and move networks to it.',
   ];

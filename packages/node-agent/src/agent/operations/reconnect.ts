@@ -3,14 +3,14 @@ import { ok, type Result, refuse } from '@hedgerow/core';
 import type { MemberId } from '@hedgerow/core/crypto';
 import type { ReconnectMethods, ReconnectReport, RosterMember } from '../../contract/tokens.ts';
 import { openState } from '../../store/index.ts';
-import { contactsAfter, readOwnToken, storeContacts } from '../runtime/latestToken.ts';
+import { mergeTokenContacts, readOwnToken, storeContacts } from '../runtime/latestToken.ts';
 import type { Parts } from '../runtime/parts.ts';
 import type { Tasks } from '../runtime/tasks.ts';
-import type { Binding } from './guard.ts';
+import type { MethodContext } from './guard.ts';
 
 /** Creates the agent's methods that reconnect it. */
 export function reconnectMethods(
-  { guard }: Binding,
+  { guard }: MethodContext,
   { contacts }: Pick<Tasks, 'contacts'>,
 ): ReconnectMethods {
   async function reconnect(
@@ -19,11 +19,11 @@ export function reconnectMethods(
   ): Promise<Result<ReconnectReport>> {
     const token = readOwnToken(store, text);
     if (!token.ok) return token;
-    const found = contactsAfter(store, token.value);
+    const tokenContacts = mergeTokenContacts(store, token.value);
     // A full disk must not keep this node from its cluster.
-    const stored = storeContacts(store, found);
+    const stored = storeContacts(store, tokenContacts);
     if (!stored.ok) log.warn({}, `cannot store the token's addresses: ${stored.error.message}`);
-    contacts.setToken(found);
+    contacts.setToken(tokenContacts);
     return ok({ failures: (await transport.dialContacts()).map(({ message }) => message) });
   }
   function setRoster(_: Parts, members: readonly RosterMember[]): Result<readonly MemberId[]> {
@@ -46,7 +46,7 @@ export function reconnectAtStart(stateDir: string, text: string): Result<void> {
   if (!state.ok) return state;
   const { store } = state.value;
   const token = readOwnToken(store, text);
-  const stored = token.ok ? storeContacts(store, contactsAfter(store, token.value)) : token;
+  const stored = token.ok ? storeContacts(store, mergeTokenContacts(store, token.value)) : token;
   store.close();
   return stored;
 }

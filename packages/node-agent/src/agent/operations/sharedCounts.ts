@@ -28,14 +28,22 @@ export async function tallyShared(
   pool: Pool,
   bindings: readonly Pick<NameBinding, 'address'>[],
 ): Promise<Tally> {
-  const book = bookPool(pool);
-  const automatic = countAllocatable(book, book.prefix, book.statics?.flatMap(prefixesOf));
-  const unused = { automatic, all: countAllocatable(book, book.prefix) };
+  const selectionPool = bookPool(pool);
+  const autoAllocatableCount = countAllocatable(
+    selectionPool,
+    selectionPool.prefix,
+    selectionPool.statics?.flatMap(prefixesOf),
+  );
+  const unused = {
+    automatic: autoAllocatableCount,
+    all: countAllocatable(selectionPool, selectionPool.prefix),
+  };
   await eachInTurns(bindings, (binding) => {
     const address = must(parseAddress(binding.address));
-    if (reservedReason(book, blockOf(book, address), address) !== undefined) return;
+    if (reservedReason(selectionPool, blockOf(selectionPool, address), address) !== undefined)
+      return;
     unused.all -= 1n;
-    if (!inSpans(book.statics, address)) unused.automatic -= 1n;
+    if (!inSpans(selectionPool.statics, address)) unused.automatic -= 1n;
   });
   const limit = pool.disabled ? 0 : maxNames;
   const available = minBigInt(unused.all, BigInt(Math.max(0, limit - bindings.length)));
@@ -44,7 +52,7 @@ export async function tallyShared(
     free,
     static: available - free,
     withheld: unused.all - available,
-    capacity: minBigInt(automatic, BigInt(limit)),
+    capacity: minBigInt(autoAllocatableCount, BigInt(limit)),
   };
 }
 

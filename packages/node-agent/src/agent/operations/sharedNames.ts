@@ -21,9 +21,9 @@ import { encodeValue } from '../../support/nameValues.ts';
 import { eachInTurns } from '../../support/turns.ts';
 import type { Parts } from '../runtime/parts.ts';
 import { defaultWaitMs, type WaitOptions } from '../runtime/sharedNames.ts';
-import { checkValuesWork, untilValuesWork } from './valueLevel.ts';
+import { awaitValueSupport, checkValueSupport } from './valueLevel.ts';
 
-type Needs = Pick<Parts, 'env' | 'sharedNames'>;
+type Dependencies = Pick<Parts, 'env' | 'sharedNames'>;
 type Outcome = Promise<Result<readonly DurableAllocation[]>>;
 
 /** A validated query: it names only `durable=only` pools, and its address is in canonical form. */
@@ -39,13 +39,13 @@ const publicCodes: Readonly<Record<string, string>> = {
   disabled: 'no-space',
 };
 
-const books = new WeakMap<Pool, BookPool & { readonly restMs: number }>();
+const selectionPoolCache = new WeakMap<Pool, BookPool & { readonly restMs: number }>();
 
 /** The settings of a pool, in the form in which addresses are checked against them. */
-export function bookOf(pool: Pool): BookPool & { readonly restMs: number } {
-  const book = books.get(pool) ?? { ...bookPool(pool), restMs: 0 };
-  books.set(pool, book);
-  return book;
+export function cachedSelectionPool(pool: Pool): BookPool & { readonly restMs: number } {
+  const selectionPool = selectionPoolCache.get(pool) ?? { ...bookPool(pool), restMs: 0 };
+  selectionPoolCache.set(pool, selectionPool);
+  return selectionPool;
 }
 
 /** Adds the subnet and the gateway to a binding, and parses its value. */
@@ -57,7 +57,8 @@ export function allocationFor(
   const address = must(parseAddress(binding.address));
   const { name, value, revision = 0 } = binding;
   const content = { revision, ...(value !== undefined && { value: JSON.parse(value) }) };
-  if (pool !== undefined) return { name, ...allocationOf(bookOf(pool), address), ...content };
+  if (pool !== undefined)
+    return { name, ...allocationOf(cachedSelectionPool(pool), address), ...content };
   // Return the address without a subnet or gateway if its pool is unknown. The name log can report a name before its
   // new pool has arrived in the replicated set.
   const cidr = `${binding.address}/${bitsOf(address.family)}`;
@@ -73,7 +74,7 @@ export function allocationFor(
 
 /** Allocates one address from each chain, all or none. A chain is a pool followed by its fallbacks. */
 export async function allocateShared(
-  parts: Needs & Pick<Parts, 'shell'>,
+  parts: Dependencies & Pick<Parts, 'shell'>,
   request: DurableRequest,
   chains: readonly (readonly Pool[])[],
 ): Outcome {
@@ -83,13 +84,15 @@ export async function allocateShared(
   const encoded = request.value === undefined ? ok(undefined) : encodeValue(request.value);
   if (!encoded.ok) return encoded;
   const { value } = encoded;
-  const valid = checkChains(chains.map((chain) => chain.map(bookOf)));
+  const valid = checkChains(chains.map((chain) => chain.map(cachedSelectionPool)));
   if (!valid.ok) return valid;
   const excluded = parseExcluded(exclude);
   if (!excluded.ok) return excluded;
-  const requestable = chains.flat().map((pool) => bookOf(adopt ? withoutRanges(pool) : pool));
+  const requestable = chains
+    .flat()
+    .map((pool) => cachedSelectionPool(adopt ? withoutRanges(pool) : pool));
   const places = checkRequested(requestable, requested, excluded.value);
-  if (!places.ok) return repeatedOr(parts, request, places);
+  if (!places.ok) return existingOrRefusal(parts, request, places);
   const requests = [];
   for (const chain of chains) {
     const pools = chain.map((pool) => pool.name);
@@ -101,7 +104,7 @@ export async function allocateShared(
       );
     requests.push({ name, pools, value, ...(place && { address: formatAddress(place.address) }) });
   }
-  const submit = value === undefined ? change : changeWithValues;
+  const submit = value === undefined ? submitCommand : submitValueCommand;
   return submit(
     parts,
     { type: 'allocate', requests, exclude: excluded.value.map(formatPrefix) },
@@ -118,8 +121,8 @@ function withoutRanges({ range = [], ...pool }: Pool): Pool {
  * Returns the name's allocations if it already has the requested addresses, even if the pool has excluded them since.
  * Otherwise returns the refusal.
  */
-async function repeatedOr(
-  parts: Needs,
+async function existingOrRefusal(
+  parts: Dependencies,
   { name, pools, requested = [], value, signal }: DurableRequest,
   refusal: Result<never>,
 ): Outcome {
@@ -136,28 +139,31 @@ async function repeatedOr(
 
 /** Releases the matching names, and returns them. */
 export function releaseShared(
-  parts: Needs,
+  parts: Dependencies,
   { pools, name, address, signal }: SharedQuery,
 ): Outcome {
-  return change(parts, { type: 'release', pools, name, address }, { signal });
+  return submitCommand(parts, { type: 'release', pools, name, address }, { signal });
 }
 
 /** Submits a command that needs feature level 5. The wait for that level counts towards `waitMs`. */
-export async function changeWithValues(
-  parts: Needs & Pick<Parts, 'shell'>,
+export async function submitValueCommand(
+  parts: Dependencies & Pick<Parts, 'shell'>,
   command: NameCommand,
   waitOptions: WaitOptions,
 ): Outcome {
-  if (checkValuesWork(parts).ok) return change(parts, command, waitOptions);
+  if (checkValueSupport(parts).ok) return submitCommand(parts, command, waitOptions);
   const untilMs = parts.env.nowMs + (waitOptions.waitMs ?? defaultWaitMs);
-  const able = await untilValuesWork(parts, waitOptions);
-  if (!able.ok) return able;
-  return change(parts, command, { signal: waitOptions.signal, waitMs: untilMs - parts.env.nowMs });
+  const levelCheck = await awaitValueSupport(parts, waitOptions);
+  if (!levelCheck.ok) return levelCheck;
+  return submitCommand(parts, command, {
+    signal: waitOptions.signal,
+    waitMs: untilMs - parts.env.nowMs,
+  });
 }
 
 /** Submits a validated command, and returns the allocations that it concerns. */
-export async function change(
-  parts: Needs,
+export async function submitCommand(
+  parts: Dependencies,
   command: NameCommand,
   waitOptions: WaitOptions,
 ): Outcome {
@@ -168,7 +174,10 @@ export async function change(
 }
 
 /** Reads the matching names, after a quorum has confirmed that this replica has every earlier change. */
-export async function findShared(parts: Needs, query: SharedQuery): Promise<Result<DurableList>> {
+export async function findShared(
+  parts: Dependencies,
+  query: SharedQuery,
+): Promise<Result<DurableList>> {
   const { pools, allowStale, signal } = query;
   if (pools.length === 0) return ok({ allocations: [], stale: false });
   const waitMs = allowStale ? staleAfterMs : undefined;
@@ -176,7 +185,7 @@ export async function findShared(parts: Needs, query: SharedQuery): Promise<Resu
   if (!read.ok && !(allowStale && ['not-ready', 'storage'].includes(read.error.code))) return read;
   const stale = !read.ok;
   // Select from all pools before yielding, so that the answer shows one moment.
-  const selected = pools.map((pool) => matching(parts, pool, query));
+  const selected = pools.map((pool) => matchingBindings(parts, pool, query));
   const allocations: DurableAllocation[] = [];
   for (const bindings of selected)
     await eachInTurns(bindings, (each) =>
@@ -185,8 +194,8 @@ export async function findShared(parts: Needs, query: SharedQuery): Promise<Resu
   return ok({ allocations, stale });
 }
 
-function matching(
-  { sharedNames: { table } }: Needs,
+function matchingBindings(
+  { sharedNames: { table } }: Dependencies,
   pool: string,
   { name, address }: DurableQuery,
 ): readonly NameBinding[] {

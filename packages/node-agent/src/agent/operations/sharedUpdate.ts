@@ -9,8 +9,8 @@ import { checkHolderName } from '../../support/holderNames.ts';
 import { encodeValue } from '../../support/nameValues.ts';
 import type { Parts } from '../runtime/parts.ts';
 import { durablePools } from '../runtime/poolKinds.ts';
-import { checkExactly } from './guard.ts';
-import { bookOf, changeWithValues } from './sharedNames.ts';
+import { checkStrictOptions } from './guard.ts';
+import { cachedSelectionPool, submitValueCommand } from './sharedNames.ts';
 
 const kinds: OptionKinds<DurableUpdate> = {
   name: 'a text',
@@ -38,7 +38,7 @@ export async function updateShared(
       'unknown-pool',
       'Only names in durable=only pools can be updated. Add one with "hedgerow pool add NAME=PREFIX,durable=only".',
     );
-  const places = checkRequested(pools.map(bookOf), requested, []);
+  const places = checkRequested(pools.map(cachedSelectionPool), requested, []);
   if (!places.ok) return places;
   const moves = places.value.map(({ pool, address }) => ({
     pool: pool.name,
@@ -48,7 +48,7 @@ export async function updateShared(
   const fields = { name, newName, value, moves, ifRevision };
   const renameId = newName && digestOf({ ...fields, value: value && withSortedKeys(value) });
   const poolCount = Math.min(pools.length, maxRequests);
-  const updated = await changeWithValues(
+  const updated = await submitValueCommand(
     parts,
     { type: 'update', ...fields, renameId, poolCount },
     update,
@@ -59,7 +59,7 @@ export async function updateShared(
 }
 
 function checkUpdate(update: DurableUpdate): Result<unknown> {
-  const optionsCheck = checkExactly(update, kinds);
+  const optionsCheck = checkStrictOptions(update, kinds);
   if (!optionsCheck.ok) return optionsCheck;
   const { name, newName, value, requested = [], ifRevision = 0, waitMs = 0 } = update;
   if (newName === undefined && value === undefined && requested.length === 0)

@@ -16,35 +16,39 @@ import { matchesName } from '../../support/addresses.ts';
 import { eachInTurns } from '../../support/turns.ts';
 import type { Parts } from '../runtime/parts.ts';
 import { durablePools } from '../runtime/poolKinds.ts';
-import { namedIn } from '../status/peers.ts';
+import { namedMember } from '../status/peers.ts';
 import { tallyShared } from './sharedCounts.ts';
 import { findShared } from './sharedNames.ts';
 
-type Needs = Pick<Parts, 'env' | 'sharedNames'>;
+type Dependencies = Pick<Parts, 'env' | 'sharedNames'>;
 
 /** Returns the entry that marks a report as stale, because no quorum of the name log has confirmed it. */
-function noQuorum({ env }: Needs): MissingMember {
-  return { ...namedIn(env, env.signer.member), reason: 'unconfirmed', stale: true };
+function noQuorum({ env }: Dependencies): MissingMember {
+  return { ...namedMember(env, env.signer.member), reason: 'unconfirmed', stale: true };
 }
 
 /** Describes an address from this node's replica of the name log, without asking a quorum. */
-export function showShared({ sharedNames }: Needs, pool: Pool, address: Address): AddressDetail {
-  const [book, text] = [bookPool(pool), formatAddress(address)];
-  const block = blockOf(book, address);
-  const reason = reservedReason(book, block, address);
+export function showShared(
+  { sharedNames }: Dependencies,
+  pool: Pool,
+  address: Address,
+): AddressDetail {
+  const [selectionPool, text] = [bookPool(pool), formatAddress(address)];
+  const block = blockOf(selectionPool, address);
+  const reason = reservedReason(selectionPool, block, address);
   const binding = sharedNames.table.byAddress(pool.name, text);
   return {
     address: text,
     pool: pool.name,
     durableOnly: true,
-    ...(reason && { reserved: explainReserved(book, block, reason) }),
+    ...(reason && { reserved: explainReserved(selectionPool, block, reason) }),
     ...(binding && { holder: { ...sharedHolder(binding.name), claim: '', netnsState: 'unknown' } }),
   };
 }
 
 /** Like `showShared`, after a read from a quorum. */
 export async function showConfirmed(
-  parts: Needs,
+  parts: Dependencies,
   pool: Pool,
   address: Address,
 ): Promise<Result<ClusterAddressDetail>> {
@@ -64,11 +68,11 @@ export async function showConfirmed(
  * Lists the allocations of `durable=only` pools that match the name filter `text`. Every member stores them all, so the
  * page lists each one once, under this node.
  */
-export async function sharedPage(parts: Needs, text: string): Promise<Result<AddressPage>> {
+export async function sharedPage(parts: Dependencies, text: string): Promise<Result<AddressPage>> {
   const pools = durablePools(parts).map(({ name }) => name);
   const found = await findShared(parts, { pools, allowStale: true });
   if (!found.ok) return found;
-  const node = namedIn(parts.env, parts.env.signer.member);
+  const node = namedMember(parts.env, parts.env.signer.member);
   const addresses: ClusterAddress[] = [];
   await eachInTurns(found.value.allocations, (allocation) => {
     const row = sharedRow(allocation);
@@ -78,12 +82,12 @@ export async function sharedPage(parts: Needs, text: string): Promise<Result<Add
 }
 
 /** The totals of a pool according to this replica. */
-export async function sharedTotals(parts: Needs, pool: Pool): Promise<PoolTotals> {
-  const book = bookPool(pool);
+export async function sharedTotals(parts: Dependencies, pool: Pool): Promise<PoolTotals> {
+  const selectionPool = bookPool(pool);
   const bindings = parts.sharedNames.table.list(pool.name);
   const tally = await tallyShared(pool, bindings);
   const free = tally.free + tally.static;
-  const size = sizeOf(book.prefix);
+  const size = sizeOf(selectionPool.prefix);
   return {
     pool: pool.name,
     size: `${size}`,

@@ -13,10 +13,10 @@ import {
 } from '@hedgerow/core/internal/fence';
 import { addressesSeen } from '../../host/leaks/index.ts';
 import { single } from '../../support/addresses.ts';
-import { placeIn } from '../runtime/assemble.ts';
+import { addressLocation } from '../runtime/assemble.ts';
 import type { Parts } from '../runtime/parts.ts';
 
-type Needs = Pick<Parts, 'pools' | 'runDirectory' | 'shell'>;
+type Dependencies = Pick<Parts, 'pools' | 'runDirectory' | 'shell'>;
 
 /** How often this node checks whether the migration has ended. Milliseconds. */
 export const tickMs = 200;
@@ -31,13 +31,13 @@ const rescanDelayMs = 1_500;
  */
 const storeTimeoutMs = 2_000;
 
-const lastScans = new WeakMap<Needs, Promise<unknown>>();
+const lastScans = new WeakMap<Dependencies, Promise<unknown>>();
 
 /**
  * Finds and holds orphaned addresses, and returns true if there were any. It searches only if the pool's migration is
  * open and `hedgerow import` has finished on this node.
  */
-export function holdOrphans(parts: Needs, pool: string): Promise<boolean> {
+export function holdOrphans(parts: Dependencies, pool: string): Promise<boolean> {
   // Run one search at a time. A concurrent search would skip the addresses that the first has just held, and report
   // none while this node's import still counts as finished.
   const next = (): Promise<boolean> => scanForOrphans(parts, pool);
@@ -46,19 +46,19 @@ export function holdOrphans(parts: Needs, pool: string): Promise<boolean> {
   return scan;
 }
 
-async function scanForOrphans(parts: Needs, pool: string): Promise<boolean> {
-  const first = await findOrphans(parts, pool, oldRangeOf(parts, pool));
+async function scanForOrphans(parts: Dependencies, pool: string): Promise<boolean> {
+  const first = await findOrphans(parts, pool, oldAllocatorRange(parts, pool));
   if (first.length === 0) return false;
   // Keep checking that this node's import still counts as finished. The operator may undo or repeat the import, or end
   // the migration, during the pause.
-  const isImported = (): boolean => oldRangeOf(parts, pool).length > 0;
-  const againMs = performance.now() + rescanDelayMs;
-  while (isImported() && performance.now() < againMs) await sleep(tickMs);
+  const isImported = (): boolean => oldAllocatorRange(parts, pool).length > 0;
+  const rescanAtMs = performance.now() + rescanDelayMs;
+  while (isImported() && performance.now() < rescanAtMs) await sleep(tickMs);
   const held = await findOrphans(parts, pool, first);
   if (held.length === 0) return false;
   if (!isImported()) return true;
-  await take(parts, pool, () => ({ step: 'hold', held }));
-  await take(parts, pool, () =>
+  await dispatchStep(parts, pool, () => ({ step: 'hold', held }));
+  await dispatchStep(parts, pool, () =>
     isImported() ? { step: 'begin', range: held, isImport: true } : undefined,
   );
   await untilStored(parts);
@@ -69,19 +69,22 @@ async function scanForOrphans(parts: Needs, pool: string): Promise<boolean> {
  * Holds orphaned addresses once more after a migration has ended. `range` is the old allocator's range on this node.
  */
 export async function holdRemainingOrphans(
-  parts: Needs,
+  parts: Dependencies,
   pool: string,
   range: readonly Prefix[],
 ): Promise<void> {
   const held = await findOrphans(parts, pool, range);
-  if (held.length > 0) await take(parts, pool, () => ({ step: 'hold', held }));
+  if (held.length > 0) await dispatchStep(parts, pool, () => ({ step: 'hold', held }));
 }
 
 /**
  * Returns the range from which the old allocator allocated on this node. It is empty unless the pool's migration is
  * open and `hedgerow import` has finished here.
  */
-export function oldRangeOf({ shell: { state } }: Needs, pool: string): readonly Prefix[] {
+export function oldAllocatorRange(
+  { shell: { state } }: Dependencies,
+  pool: string,
+): readonly Prefix[] {
   const fence = state.fences?.get(pool);
   if (fence?.state !== 'open' || stageOf(fence, state.member) !== 'imported') return [];
   const own = fence.statements.get(state.member)?.own ?? [];
@@ -91,14 +94,14 @@ export function oldRangeOf({ shell: { state } }: Needs, pool: string): readonly 
 /**
  * True while this node's `hedgerow import` is unfinished, or counts as unfinished again because of orphaned addresses.
  */
-export function isImporting({ shell: { state } }: Needs, pool: string): boolean {
+export function isImporting({ shell: { state } }: Dependencies, pool: string): boolean {
   const fence = state.fences?.get(pool);
   return fence?.state === 'open' && stageOf(fence, state.member) === 'importing';
 }
 
 /** The orphaned addresses within `range`, in the network namespaces that this agent can inspect. */
 async function findOrphans(
-  parts: Needs,
+  parts: Dependencies,
   name: string,
   range: readonly Prefix[],
 ): Promise<readonly Prefix[]> {
@@ -109,28 +112,28 @@ async function findOrphans(
   const held = fences?.get(name)?.held.get(member) ?? [];
   const known = [...held, ...(pool.exclude ?? []).map(prefixOf)];
   return addresses.flatMap(({ address, text }) => {
-    const has = (prefix: Prefix): boolean => contains(prefix, address);
-    if (text === pool.gateway || !range.some(has) || known.some(has)) return [];
-    if (parts.runDirectory.isAllocated(placeIn(pool, address))) return [];
+    const hasAddress = (prefix: Prefix): boolean => contains(prefix, address);
+    if (text === pool.gateway || !range.some(hasAddress) || known.some(hasAddress)) return [];
+    if (parts.runDirectory.isAllocated(addressLocation(pool, address))) return [];
     return [single(address)];
   });
 }
 
 /**
- * Waits for any earlier fence statement to be stored, and then passes the migration step that `stepOf` returns to the
+ * Waits for any earlier fence statement to be stored, and then passes the migration step that `buildStep` returns to the
  * reducer.
  */
-async function take(
-  parts: Needs,
+async function dispatchStep(
+  parts: Dependencies,
   pool: string,
-  stepOf: () => FenceStep | undefined,
+  buildStep: () => FenceStep | undefined,
 ): Promise<void> {
   await untilStored(parts);
-  const step = stepOf();
+  const step = buildStep();
   if (step !== undefined) parts.shell.dispatch({ type: 'migration', pool, step });
 }
 
-async function untilStored({ shell }: Needs): Promise<void> {
+async function untilStored({ shell }: Dependencies): Promise<void> {
   const untilMs = performance.now() + storeTimeoutMs;
   while (isFencePending(shell.state) && performance.now() < untilMs) await sleep(20);
 }

@@ -15,15 +15,15 @@ import {
 } from '../../identity/token/index.ts';
 import type { KnownToken, State, Store, TokenUse } from '../../store/index.ts';
 import { warnOfUnknown } from '../../support/unknownOptions.ts';
-import { listenOf } from '../runtime/network.ts';
+import { listenAddresses } from '../runtime/network.ts';
 import type { Parts } from '../runtime/parts.ts';
 import { containerPools } from '../runtime/poolKinds.ts';
-import { namedIn } from '../status/peers.ts';
-import type { Binding } from './guard.ts';
+import { namedMember } from '../status/peers.ts';
+import type { MethodContext } from './guard.ts';
 import { revokedSelfMessage } from './members.ts';
 
 /** Creates the agent's methods for join tokens. */
-export function tokenMethods({ guard }: Binding): TokenMethods {
+export function tokenMethods({ guard }: MethodContext): TokenMethods {
   const create = guard(createToken, { wish: 'an object?', prepared: 'an object?' });
   return {
     // Callers written for 0.1.0 pass the token's lifetime in milliseconds instead of options.
@@ -42,36 +42,38 @@ export function createToken(
   nowMs: number = Date.now(),
 ): Result<string> {
   warnOfUnknown('createToken', options, ['ttlMs', 'uses', 'role', 'member']);
-  const invited = prepared && decodeInvitation(prepared.signed)?.invitation;
-  const useless =
+  const preparedInvitation = prepared && decodeInvitation(prepared.signed)?.invitation;
+  const problem =
     revokedSelfMessage(parts) ??
-    takenOut(parts, invited?.member ?? options.member) ??
-    demoted(parts, invited ?? options) ??
-    (prepared === undefined ? notAllowed(parts, options.role) : takenByNobody(parts, prepared));
-  if (useless !== undefined) return refuse('not-allowed', useless);
+    barredMemberMessage(parts, preparedInvitation?.member ?? options.member) ??
+    demotionMessage(parts, preparedInvitation ?? options) ??
+    (prepared === undefined
+      ? notAllowedMessage(parts, options.role)
+      : unusableTokenMessage(parts, prepared));
+  if (problem !== undefined) return refuse('not-allowed', problem);
   const { state, preSharedKeys } = parts;
   const [psk = state.store.identity.psk] = preSharedKeys.keys;
-  const made = prepared ?? invitation(state, options, nowMs);
-  const { role, uses } = decodeInvitation(made.signed)?.invitation ?? {};
+  const signedInvitation = prepared ?? createInvitation(state, options, nowMs);
+  const { role, uses } = decodeInvitation(signedInvitation.signed)?.invitation ?? {};
   // A token with a use limit works only on this node, which counts the uses.
-  const others = uses === undefined ? placesOfOthers(parts, role) : [];
-  return makeToken(state, [...dialOf(parts), ...others], made, psk);
+  const others = uses === undefined ? otherSponsorAddresses(parts, role) : [];
+  return makeToken(state, [...ownDialAddresses(parts), ...others], signedInvitation, psk);
 }
 
 /** A token names at most this many other sponsors. */
 const maxOtherSponsors = 3;
 
 /** The addresses of some other connected sponsors, so that the token works while this node is off. */
-function placesOfOthers(parts: Parts, role: Role | undefined): readonly string[] {
+function otherSponsorAddresses(parts: Parts, role: Role | undefined): readonly string[] {
   const { state, env, shell } = parts;
-  const able = sponsorsOf(parts, role).filter(
+  const sponsors = sponsorsOf(parts, role).filter(
     (member) => member !== state.key.member && shell.state.peers.get(member)?.connected === true,
   );
-  const places = able.flatMap((member) => {
-    const [place] = env.replica.members.get(member)?.dial ?? [];
-    return place === undefined ? [] : [withMember(place, member)];
+  const addresses = sponsors.flatMap((member) => {
+    const [address] = env.replica.members.get(member)?.dial ?? [];
+    return address === undefined ? [] : [withMember(address, member)];
   });
-  return places.slice(0, maxOtherSponsors);
+  return addresses.slice(0, maxOtherSponsors);
 }
 
 /** The current members that may admit a node in this role. */
@@ -82,7 +84,7 @@ function sponsorsOf({ env }: Parts, role: Role = 'member'): readonly MemberId[] 
 }
 
 /** The refusal message if the token is for a revoked or retired member, which can never join again. */
-function takenOut({ env }: Parts, member: MemberId | undefined): string | undefined {
+function barredMemberMessage({ env }: Parts, member: MemberId | undefined): string | undefined {
   if (member === undefined) return undefined;
   const isRevoked = env.replica.admissions.isRevoked(member);
   if (!isRevoked && !isRetired(env.replica, member)) return undefined;
@@ -92,30 +94,34 @@ function takenOut({ env }: Parts, member: MemberId | undefined): string | undefi
   );
 }
 
-const ranks = ['member', 'sponsor', 'operator'] satisfies readonly Role[];
+const rolesByRank = ['member', 'sponsor', 'operator'] satisfies readonly Role[];
 
 /** The refusal message if the token would lower a member's role, which would lock out the nodes that it admitted. */
-function demoted(
+function demotionMessage(
   { env }: Parts,
   { member, role = 'member' }: Pick<TokenWish, 'member' | 'role'>,
 ): string | undefined {
   const { admissions, members } = env.replica;
-  const has = member === undefined ? undefined : admissions.standing(member)?.role;
-  if (member === undefined || has === undefined || ranks.indexOf(role) >= ranks.indexOf(has))
+  const currentRole = member === undefined ? undefined : admissions.standing(member)?.role;
+  if (
+    member === undefined ||
+    currentRole === undefined ||
+    rolesByRank.indexOf(role) >= rolesByRank.indexOf(currentRole)
+  )
     return undefined;
   return (
-    `${members.get(member)?.name || member} is already a member, as ${has}. As ${role} it could not admit hosts, and those that it admitted ` +
+    `${members.get(member)?.name || member} is already a member, as ${currentRole}. As ${role} it could not admit hosts, and those that it admitted ` +
     'would be locked out. Specify its current role, or remove it with "hedgerow member revoke". ' +
     'Nothing was changed.'
   );
 }
 
 /** The refusal message if this node may not admit a node in this role. */
-function notAllowed(parts: Parts, role: Role = 'member'): string | undefined {
-  const able = sponsorsOf(parts, role);
-  if (able.includes(parts.state.key.member)) return undefined;
+function notAllowedMessage(parts: Parts, role: Role = 'member'): string | undefined {
+  const sponsors = sponsorsOf(parts, role);
+  if (sponsors.includes(parts.state.key.member)) return undefined;
   const { members } = parts.env.replica;
-  const names = able.map((member) => members.get(member)?.name || member).join(' or ');
+  const names = sponsors.map((member) => members.get(member)?.name || member).join(' or ');
   const advice =
     names === ''
       ? `No remaining host may do so: specify an authority key with \`authorityKey\`, and ${joiningNodeAdvice}`
@@ -131,31 +137,35 @@ const joiningNodeAdvice =
  * The refusal message if no member could accept this invitation of an authority. One that names its member needs no
  * sponsor, because the authority has admitted that member itself.
  */
-function takenByNobody(parts: Parts, { signed }: Prepared): string | undefined {
-  const read = decodeInvitation(signed);
-  const { member, role, uses } = read?.invitation ?? {};
-  if (read === undefined || role === undefined) return undefined;
-  if (!parts.env.replica.admissions.mayAdmit(read.issuer, role)) {
-    return `This token would not work: it is signed by ${read.issuer}, which is not a current authority of this cluster. Nothing was changed.`;
+function unusableTokenMessage(parts: Parts, { signed }: Prepared): string | undefined {
+  const decoded = decodeInvitation(signed);
+  const { member, role, uses } = decoded?.invitation ?? {};
+  if (decoded === undefined || role === undefined) return undefined;
+  if (!parts.env.replica.admissions.mayAdmit(decoded.issuer, role)) {
+    return `This token would not work: it is signed by ${decoded.issuer}, which is not a current authority of this cluster. Nothing was changed.`;
   }
   if (member !== undefined) return undefined;
-  const able = sponsorsOf(parts, role);
-  if (uses === undefined ? able.length > 0 : able.includes(uses.counter)) return undefined;
+  const sponsors = sponsorsOf(parts, role);
+  if (uses === undefined ? sponsors.length > 0 : sponsors.includes(uses.counter)) return undefined;
   const why =
-    able.length === 0
+    sponsors.length === 0
       ? `no remaining host may admit a host as ${role}`
       : `this host would have to count its uses, but may not admit a host as ${role}. Create it without a limit on uses`;
-  const or = able.length === 0 ? '. Name' : ', or specify';
-  return `This token would not work: ${why}${or} ${joiningNodeAdvice}. Nothing was changed.`;
+  const conjunction = sponsors.length === 0 ? '. Name' : ', or specify';
+  return `This token would not work: ${why}${conjunction} ${joiningNodeAdvice}. Nothing was changed.`;
 }
 
 /** Signs an invitation with this node's key, for a newly generated bearer key. */
-export function invitation({ key, store }: State, options: TokenWish, nowMs: number): Prepared {
+export function createInvitation(
+  { key, store }: State,
+  options: TokenWish,
+  nowMs: number,
+): Prepared {
   const { network } = store.identity;
-  const bearer = createKey();
+  const bearerKey = createKey();
   const issuer = { network, signer: signerOf(key), counter: key.member, nowMs };
-  const signed = invite(issuer, bearer.member, options);
-  return options.member === undefined ? { signed, bearer: seedOf(bearer) } : { signed };
+  const signed = invite(issuer, bearerKey.member, options);
+  return options.member === undefined ? { signed, bearer: seedOf(bearerKey) } : { signed };
 }
 
 /** Encodes an invitation as a token, and records it in the store. */
@@ -165,33 +175,39 @@ export function makeToken(
   prepared: Prepared,
   psk: Uint8Array = store.identity.psk,
 ): Result<string> {
-  const read = decodeInvitation(prepared.signed);
-  if (read === undefined)
+  const decoded = decodeInvitation(prepared.signed);
+  if (decoded === undefined)
     return refuse('entry', 'This is not a valid invitation. Nothing was changed.');
   const text = tokenText({ psk, dial, ...prepared });
   if (!text.ok) return text;
-  const noted = store.noteToken({ id: read.invitation.id, invitation: prepared.signed });
-  return noted.ok ? text : noted;
+  const noteResult = store.noteToken({ id: decoded.invitation.id, invitation: prepared.signed });
+  return noteResult.ok ? text : noteResult;
 }
 
-function dialOf({ state, transport, options, env }: Parts): readonly string[] {
+function ownDialAddresses({ state, transport, options, env }: Parts): readonly string[] {
   const { advertise = [] } = options;
-  const reached = { advertise, listen: listenOf(options), listening: transport.addresses() };
-  const places = tokenDialOf(reached, containerPools({ env }));
-  return advertise.length > 0 ? places : places.map((at) => withMember(at, state.key.member));
+  const endpoints = {
+    advertise,
+    listen: listenAddresses(options),
+    listening: transport.addresses(),
+  };
+  const addresses = tokenDialOf(endpoints, containerPools({ env }));
+  return advertise.length > 0 ? addresses : addresses.map((at) => withMember(at, state.key.member));
 }
 
 /** See `Agent.tokens`. */
 function listTokens(parts: Parts, nowMs: number = Date.now()): Result<readonly TokenReport[]> {
-  const known = parts.state.store.tokens();
-  return known.ok ? ok(known.value.flatMap((token) => reportOf(parts, token, nowMs))) : known;
+  const tokens = parts.state.store.tokens();
+  return tokens.ok ? ok(tokens.value.flatMap((token) => tokenReport(parts, token, nowMs))) : tokens;
 }
 
 /** See `Agent.revokeToken`. */
 function revokeToken(parts: Parts, text: string): Result<TokenReport> {
-  const known = listTokens(parts);
-  if (!known.ok) return known;
-  const found = known.value.filter(({ id }) => id === text || (text !== '' && id.startsWith(text)));
+  const tokens = listTokens(parts);
+  if (!tokens.ok) return tokens;
+  const found = tokens.value.filter(
+    ({ id }) => id === text || (text !== '' && id.startsWith(text)),
+  );
   const [token, ...others] = found;
   if (token === undefined || others.length > 0) {
     const what = token === undefined ? 'No token' : 'More than one token';
@@ -204,29 +220,29 @@ function revokeToken(parts: Parts, text: string): Result<TokenReport> {
   return revoked.ok ? ok({ ...token, state: 'revoked' }) : revoked;
 }
 
-function reportOf(
+function tokenReport(
   parts: Parts,
   { id, invitation: signed, isRevoked, members }: KnownToken,
   nowMs: number,
 ): readonly TokenReport[] {
-  const read = decodeInvitation(signed);
-  if (read === undefined) return [];
-  const { role, expiresAtMs, uses, member } = read.invitation;
+  const decoded = decodeInvitation(signed);
+  if (decoded === undefined) return [];
+  const { role, expiresAtMs, uses, member } = decoded.invitation;
   const { admissions } = parts.env.replica;
   const isVoid =
-    !admissions.mayAdmit(read.issuer, role) ||
+    !admissions.mayAdmit(decoded.issuer, role) ||
     (member !== undefined && admissions.isRevoked(member));
   const isUsedUp = uses !== undefined && members.length >= uses.max;
-  const ended = nowMs > expiresAtMs ? 'expired' : isUsedUp ? 'used' : 'open';
+  const usageState = nowMs > expiresAtMs ? 'expired' : isUsedUp ? 'used' : 'open';
   return [
     {
       id,
       role,
       expiresAt: timeText(expiresAtMs),
-      state: isRevoked || admissions.isRevoked(id) ? 'revoked' : isVoid ? 'void' : ended,
+      state: isRevoked || admissions.isRevoked(id) ? 'revoked' : isVoid ? 'void' : usageState,
       ...(uses === undefined ? {} : { uses: uses.max }),
       ...(member === undefined ? {} : { member }),
-      joined: members.map((each) => namedIn(parts.env, each)),
+      joined: members.map((each) => namedMember(parts.env, each)),
       acceptedBy: uses === undefined ? sponsorsOf(parts, role) : [uses.counter],
     },
   ];
@@ -247,17 +263,17 @@ export function pruneTokens(
   isRetired: (member: MemberId) => boolean,
   nowMs: number,
 ): Result<void> {
-  const known = store.tokens();
-  if (!known.ok) return known;
+  const tokens = store.tokens();
+  if (!tokens.ok) return tokens;
   const ids: MemberId[] = [];
   const uses: TokenUse[] = [];
-  for (const { id, invitation: signed, isRevoked, members } of known.value) {
+  for (const { id, invitation: signed, isRevoked, members } of tokens.value) {
     const invitation = decodeInvitation(signed)?.invitation;
     if (invitation === undefined) continue;
     const retired = members.filter(isRetired);
-    const isOver =
+    const isObsolete =
       nowMs > invitation.expiresAtMs + expiredRetentionMs && retired.length === members.length;
-    if (isOver && !isRevoked) ids.push(id);
+    if (isObsolete && !isRevoked) ids.push(id);
     else if (invitation.uses === undefined) for (const member of retired) uses.push([id, member]);
   }
   return ids.length + uses.length === 0 ? ok(undefined) : store.dropTokens(ids, uses);

@@ -6,26 +6,26 @@ import { checkLevel } from '../admission/levels.ts';
 import type { Parts } from '../runtime/parts.ts';
 import type { WaitOptions } from '../runtime/sharedNames.ts';
 
-type Needs = Pick<Parts, 'env' | 'shell' | 'sharedNames'>;
+type Dependencies = Pick<Parts, 'env' | 'shell' | 'sharedNames'>;
 
 /** How long a call waits for a member that has just joined or restarted to announce its feature level. */
-const announcementMs = 5_000;
+const announcementTimeoutMs = 5_000;
 const pollMs = 50;
 
 /** Refuses while a member may be unable to read values. Codes: `too-old`, `version-unknown`. */
-export function checkValuesWork(parts: Needs): Result<void> {
+export function checkValueSupport(parts: Dependencies): Result<void> {
   if (parts.sharedNames.table.revision > 0) return ok(undefined);
   return checkLevel(parts, nameValueLevel, 'A value, an update or a conditional release of a name');
 }
 
-/** Like `checkValuesWork`, but first waits briefly for missing announcements. Further code: `aborted`. */
-export async function untilValuesWork(
-  parts: Needs,
-  { waitMs = announcementMs, signal }: WaitOptions,
+/** Like `checkValueSupport`, but first waits briefly for missing announcements. Further code: `aborted`. */
+export async function awaitValueSupport(
+  parts: Dependencies,
+  { waitMs = announcementTimeoutMs, signal }: WaitOptions,
 ): Promise<Result<void>> {
-  const untilMs = parts.env.nowMs + Math.min(waitMs, announcementMs);
+  const untilMs = parts.env.nowMs + Math.min(waitMs, announcementTimeoutMs);
   while (!signal?.aborted) {
-    const checked = checkValuesWork(parts);
+    const checked = checkValueSupport(parts);
     if (checked.ok || parts.env.nowMs >= untilMs) return checked;
     await sleep(pollMs);
   }

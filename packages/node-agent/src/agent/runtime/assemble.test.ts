@@ -7,7 +7,7 @@ import { afterEach, beforeEach, expect, it } from 'vitest';
 import { openState, type State } from '../../store/index.ts';
 import { createTasks } from '../createAgent.ts';
 import { initCluster } from '../setup/initCluster.ts';
-import { assemble, effectiveCooldownMs, placeOf } from './assemble.ts';
+import { assembleParts, effectiveCooldownMs, runLocation } from './assemble.ts';
 import type { Parts } from './parts.ts';
 
 const bootId = '01234567-89ab-cdef-0123-456789abcdef';
@@ -27,12 +27,14 @@ afterEach(() => {
 
 async function assembled(): Promise<Parts> {
   const places = { stateDir: join(home, 'state'), runDir: join(home, 'run') };
-  return must(await assemble({ ...places, bootId, listen: [], name: 'alder' }, state, createTasks));
+  return must(
+    await assembleParts({ ...places, bootId, listen: [], name: 'alder' }, state, createTasks),
+  );
 }
 
 it('an assembled agent opens no block, relays no gossip and does not listen before it starts', async () => {
   const parts = await assembled();
-  expect(parts.shell.offer(new Uint8Array([1]), 'Kb')).toBe('ignore');
+  expect(parts.shell.dispatchGossip(new Uint8Array([1]), 'Kb')).toBe('ignore');
   parts.shell.dispatch({ type: 'tick' });
   const blocks = join(home, 'run', bootId, 'pools/default/blocks');
   expect(existsSync(blocks) ? readdirSync(blocks) : []).toEqual([]);
@@ -50,8 +52,8 @@ it('an assembled agent has the pools, register and key of its state directory', 
 
 it("the agent's path in the run directory contains the boot id", () => {
   const options = { stateDir: '', runDir: '/run/x' };
-  expect(Object.values(placeOf({ options, bootId })).join()).toContain(`/run/x/${bootId}`);
-  expect(() => placeOf({ options, bootId: '' })).toThrow('without a boot id');
+  expect(Object.values(runLocation({ options, bootId })).join()).toContain(`/run/x/${bootId}`);
+  expect(() => runLocation({ options, bootId: '' })).toThrow('without a boot id');
 });
 
 it('the cooldown is 30 s unless an option sets it', () => {

@@ -26,7 +26,7 @@ import {
 import { importedNameNote, repeatedOverrides, type State, wasCopied } from '../../store/index.ts';
 import { reportBug } from '../../support/bugs.ts';
 import { Guests } from '../admission/access.ts';
-import { createRollCall, PreSharedKeys } from '../admission/preSharedKeys.ts';
+import { createMemberPoll, PreSharedKeys } from '../admission/preSharedKeys.ts';
 import { Journal } from '../journal/journal.ts';
 import { chooseBootId } from './bootId.ts';
 import { CheckedVotes } from './checkedVotes.ts';
@@ -40,14 +40,14 @@ import { type Signatures, withRecentSignatures } from './recentSignatures.ts';
 import { openRoutes } from './routing.ts';
 import { SharedNames } from './sharedNames.ts';
 import { Shell } from './shell.ts';
-import { createLateStore, openSet, storedGenesis } from './storedSet.ts';
+import { createDeferredStore, openReplicatedSet, storedGenesis } from './storedSet.ts';
 import { emptyReports } from './taskReports.ts';
 import type { Tasks } from './tasks.ts';
 
 type ScanHost = Tasks['kernel']['check'];
 
 /** Builds all parts over an open state. Nothing runs yet. `createTasks` must not read `parts.tasks`. */
-export async function assemble(
+export async function assembleParts(
   options: AgentOptions,
   state: State,
   createTasks: (parts: Parts) => Tasks,
@@ -64,7 +64,7 @@ export async function assemble(
   const pools = publicationsOf({ ...node, pools: currentPools(), findings }).map(
     ({ file }) => file,
   );
-  const durable = durableOf(node, () => parts.journal);
+  const durable = createDurableAddresses(node, () => parts.journal);
   const ownForwarding = new OwnForwarding(node.options.runDir ?? defaultRunDir, bootId);
   const runDirectory = openRunDirectory(node, pools, (reuse) => tasks.kernel.check(reuse), durable);
   if (!runDirectory.ok) return runDirectory;
@@ -74,7 +74,7 @@ export async function assemble(
   const transport = await openTransport({ ...node, ...access }, () => parts);
   const { network } = state.store.identity;
   const onNetworks = (networks: readonly HostNetwork[]): void => {
-    if (!areSame(networks, parts.findings.near.networks)) tasks.host.check();
+    if (!areSame(networks, parts.findings.localNetwork.networks)) tasks.host.check();
   };
   const parts: Parts = {
     ...node,
@@ -82,16 +82,16 @@ export async function assemble(
     transport,
     durable,
     sharedNames: sharedNames.value,
-    rollCall: createRollCall(transport, env.replica),
+    pollMembers: createMemberPoll(transport, env.replica),
     runDirectory: runDirectory.value,
     findings,
     poolFiles: createPoolFiles(() => parts),
     ...openRoutes({ ...node, network, transport, ownForwarding, pools: currentPools, onNetworks }),
     ...openJournal(log),
     startedMs: performance.now(),
-    departures: { forgets: new Map(), own: 'no' },
+    departures: { forgets: new Map(), leaveState: 'no' },
     probeExempt: new Map(),
-    blind: new Map(),
+    failedChecks: new Map(),
     reports: emptyReports(),
     get pools() {
       return currentPools();
@@ -110,7 +110,7 @@ function openNode(options: AgentOptions, state: State): Result<StoredNode> {
   const genesis = storedGenesis(store.identity.genesis, store.identity.network);
   const signatures = withRecentSignatures({ signer: signerOf(key), verify });
   const votes = new CheckedVotes(signatures.verify, store, log);
-  const set = openSet({ store, ...signatures }, genesis, votes, log);
+  const set = openReplicatedSet({ store, ...signatures }, genesis, votes, log);
   if (!set.ok) return set;
   const { replica, ...stored } = set.value;
   const env = createEnv(signatures, replica);
@@ -120,10 +120,10 @@ function openNode(options: AgentOptions, state: State): Result<StoredNode> {
   if (!register.ok) return register;
   const copied = needsConfirmation(options, state);
   if (!copied.ok) return copied;
-  const known = { genesis, register: register.value };
+  const loadedState = { genesis, register: register.value };
   const [pools, { tuning = {}, zone = '' }] = [replica.pools.current, options];
   const node = createNode({
-    ...known,
+    ...loadedState,
     member: key.member,
     pools,
     store: store.storeId,
@@ -133,9 +133,9 @@ function openNode(options: AgentOptions, state: State): Result<StoredNode> {
   const shell = new Shell(node, env);
   const ranges = OwnRanges.open({ env, options, shell, state });
   if (!ranges.ok) return ranges;
-  const lateStore = createLateStore(store, log, stored.shelve);
+  const deferredStore = createDeferredStore(store, log, stored.evictUpdate);
   return ok({
-    ...known,
+    ...loadedState,
     ...stored,
     options,
     log,
@@ -143,7 +143,7 @@ function openNode(options: AgentOptions, state: State): Result<StoredNode> {
     state,
     env,
     shell,
-    lateStore,
+    deferredStore,
     votes,
     isCopied: copied.value,
     bootId: bootId.value,
@@ -169,18 +169,21 @@ function importedName({ store }: State): string | undefined {
 function openJournal(log: Log): Pick<Parts, 'events' | 'journal'> {
   const events = new EventEmitter<AgentEvents>();
   const journal = new Journal((entry) => {
-    const { number, time, level, message, ...about } = entry;
-    log[level](about, message);
+    const { number, time, level, message, ...fields } = entry;
+    log[level](fields, message);
     events.emit('entry', entry);
   });
   return { events, journal };
 }
 
-function durableOf(node: StoredNode, journal: () => Parts['journal']): DurableAddresses {
+function createDurableAddresses(
+  node: StoredNode,
+  journal: () => Parts['journal'],
+): DurableAddresses {
   const { state, shell, env } = node;
   return new DurableAddresses({
     files: nodeFiles,
-    place: placeOf(node),
+    place: runLocation(node),
     notes: state.store,
     state: shell.state,
     dispatch: (input) => shell.dispatch(input),
@@ -201,9 +204,10 @@ function openRunDirectory(
   scanHost: ScanHost,
   durable: DurableAddresses,
 ): Result<RunDirectory> {
-  if (ranges !== undefined) return ok(ranges.asRunDirectory(inOrder(shell, scanHost)));
-  const unserved = (): readonly string[] => containerPools({ env }).map((pool) => pool.name);
-  if (bootId === noBootId) return ok(absentRunDirectory(unserved, inOrder(shell, scanHost)));
+  if (ranges !== undefined) return ok(ranges.asRunDirectory(orderedDispatcher(shell, scanHost)));
+  const unservedPools = (): readonly string[] => containerPools({ env }).map((pool) => pool.name);
+  if (bootId === noBootId)
+    return ok(absentRunDirectory(unservedPools, orderedDispatcher(shell, scanHost)));
   return createRunDirectory({
     runDir: options.runDir ?? defaultRunDir,
     files: nodeFiles,
@@ -220,7 +224,7 @@ function openRunDirectory(
     bootId,
     collectsLeaks: options.leakCollection !== 'off',
     onScan: scanHost,
-    onEvent: inOrder(shell, scanHost),
+    onEvent: orderedDispatcher(shell, scanHost),
     onStoodStill: () => {
       log.warn(
         {},
@@ -228,7 +232,7 @@ function openRunDirectory(
       );
       shell.dispatch({ type: 'stoodStill' });
     },
-    onTrouble: (problem) => logTrouble(log, problem),
+    onTrouble: (problem) => logRunDirProblem(log, problem),
   });
 }
 
@@ -236,7 +240,7 @@ function openRunDirectory(
  * Returns a function that passes run directory events to the shell in order. A `withdrawn` event first waits for a scan
  * of this host's containers, because it returns the block to the reserve.
  */
-function inOrder(shell: Shell, scanHost: ScanHost): (event: Input) => void {
+function orderedDispatcher(shell: Shell, scanHost: ScanHost): (event: Input) => void {
   let last: Promise<unknown> = Promise.resolve();
   return (event) => {
     const scanDone = event.type === 'withdrawn' ? scanHost(true) : undefined;
@@ -247,13 +251,13 @@ function inOrder(shell: Shell, scanHost: ScanHost): (event: Input) => void {
 }
 
 /** Logs when a problem with the run directory begins or ends. Runtimes see it only as errors of the plugin. */
-function logTrouble(log: Log, problem: string): void {
+function logRunDirProblem(log: Log, problem: string): void {
   if (problem === '') log.info({}, 'the run directory is writable again');
   else log.error({}, problem);
 }
 
 /** The paths of this boot's part of the run directory. */
-export function placeOf({ options, bootId }: Pick<Parts, 'options' | 'bootId'>): RunPlace {
+export function runLocation({ options, bootId }: Pick<Parts, 'options' | 'bootId'>): RunPlace {
   const place = runPlace(options.runDir ?? defaultRunDir, bootId);
   if (place === undefined) throw new Error('the agent runs without a boot id');
   return place;
@@ -279,6 +283,6 @@ function createEnv(signatures: Signatures, replica: Replica): Env {
 }
 
 /** Where the run directory keeps an address of the pool. */
-export function placeIn(pool: Pool, address: Address): AddressPlace {
+export function addressLocation(pool: Pool, address: Address): AddressPlace {
   return { pool: pool.name, block: blockOf(bookPool(pool), address), address };
 }

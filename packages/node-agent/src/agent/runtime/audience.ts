@@ -5,7 +5,7 @@ import type { AgentOptions } from '../../contract/agent.ts';
 import type { RecoveryStatus, Status, StatusAdvice } from '../../contract/status.ts';
 import { inCalls } from '../../wording/inCalls.ts';
 
-interface Steps {
+interface AdviceTexts {
   readonly status: string;
   readonly ignoreDefinitions: string;
   addPool(spec: string): string;
@@ -14,7 +14,7 @@ interface Steps {
   forget(member: string): string;
 }
 
-const commands: Steps = {
+const cliAdvice: AdviceTexts = {
   status: '"hedgerow status"',
   ignoreDefinitions: '--column poolDefinitions=',
   addPool: (spec) => `run "hedgerow pool add ${spec}"`,
@@ -23,7 +23,7 @@ const commands: Steps = {
   forget: (member) => `run "hedgerow forget ${member}"`,
 };
 
-const calls: Steps = {
+const libraryAdvice: AdviceTexts = {
   status: 'agent.status()',
   ignoreDefinitions: "columns: { poolDefinitions: '' }",
   addPool: (spec) => `call setPool('${spec}')`,
@@ -32,44 +32,44 @@ const calls: Steps = {
   forget: (member) => `call remove('${member}')`,
 };
 
-const key = Symbol('opened by openIpam');
+const libraryMarker = Symbol('opened by openIpam');
 
 /** Marks the options of an agent that `openIpam` starts, without adding a public option. */
-export function forLibrary(options: AgentOptions): AgentOptions {
-  return Object.assign({ [key]: true }, options);
+export function withLibraryMarker(options: AgentOptions): AgentOptions {
+  return Object.assign({ [libraryMarker]: true }, options);
 }
 
-const upKey: unique symbol = Symbol('set up by up');
+const upCheckKey: unique symbol = Symbol('set up by up');
 
 /** Adds the test of whether `hedgerow up` has set up this host. That command finishes after the agent has started. */
 export function withUpCheck(options: AgentOptions, check: () => boolean): AgentOptions {
-  return Object.assign({ [upKey]: check }, options);
+  return Object.assign({ [upCheckKey]: check }, options);
 }
 
 /** True if advice should use `hedgerow up` and `hedgerow down`. */
-export function isSetUpByUp(options: AgentOptions & { [upKey]?: () => boolean }): boolean {
-  return options[upKey]?.() === true;
+export function isSetUpByUp(options: AgentOptions & { [upCheckKey]?: () => boolean }): boolean {
+  return options[upCheckKey]?.() === true;
 }
 
 /** The steps in the form that the user of this agent can take. */
-export function stepsFor(options: AgentOptions | undefined): Steps {
-  return options !== undefined && key in options ? calls : commands;
+export function adviceTexts(options: AgentOptions | undefined): AdviceTexts {
+  return options !== undefined && libraryMarker in options ? libraryAdvice : cliAdvice;
 }
 
 /** Phrases a message for the user of this agent. */
-export function messageFor(options: AgentOptions | undefined, message: string): string {
-  return stepsFor(options) === calls ? inCalls(message) : message;
+export function rewordMessage(options: AgentOptions | undefined, message: string): string {
+  return adviceTexts(options) === libraryAdvice ? inCalls(message) : message;
 }
 
 /** Phrases an alarm for the user of this agent. */
-export function alarmFor(options: AgentOptions | undefined, raised: Alarm): Alarm {
-  const forUp = options && isSetUpByUp(options) ? adviceForUp(raised).message : undefined;
-  return { ...raised, message: forUp ?? messageFor(options, raised.message) };
+export function rewordAlarm(options: AgentOptions | undefined, alarm: Alarm): Alarm {
+  const upAdvice = options && isSetUpByUp(options) ? adviceForUp(alarm).message : undefined;
+  return { ...alarm, message: upAdvice ?? rewordMessage(options, alarm.message) };
 }
 
 /** Formats the steps and remedies of a status as calls, unless the local API lets an operator run their commands. */
-export function statusFor(options: AgentOptions, status: Status): Status {
-  if (stepsFor(options) === commands || options.api) return status;
+export function rewordStatus(options: AgentOptions, status: Status): Status {
+  if (adviceTexts(options) === cliAdvice || options.api) return status;
   const { alarms, waiting, notices, warnings, recovery } = status;
   const withSteps = <T extends StatusAdvice>(each: T): T =>
     each.steps ? { ...each, steps: each.steps.map(inCalls) } : each;
@@ -83,12 +83,12 @@ export function statusFor(options: AgentOptions, status: Status): Status {
         each.remedy ? { ...each, remedy: inCalls(each.remedy) } : each,
       ),
     }),
-    ...(recovery && { recovery: recovery.map(recoveryInCalls) }),
+    ...(recovery && { recovery: recovery.map(recoveryForLibrary) }),
   };
 }
 
 /** Moves the step's commands into its summary, because `commands` is for a shell. */
-function recoveryInCalls(step: RecoveryStatus): RecoveryStatus {
+function recoveryForLibrary(step: RecoveryStatus): RecoveryStatus {
   const sentences = [step.summary, ...step.commands.map((command) => `Run \`${command}\`.`)];
   return { ...step, summary: inCalls(sentences.join(' ')), commands: [] };
 }

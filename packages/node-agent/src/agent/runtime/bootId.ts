@@ -11,7 +11,7 @@ import { fileErrorText } from '../../support/fileErrorText.ts';
 import { isForRanges } from './ownRanges.ts';
 
 /** The note that is set if the latest start had no run directory. */
-const absentNote = 'no run directory';
+const noRunDirNote = 'no run directory';
 
 /** Returns the boot id of the run directory, or `noBootId` for none. Codes: `run-directory`, `state-...`, `storage-...`. */
 export function chooseBootId(
@@ -20,15 +20,15 @@ export function chooseBootId(
   hasContainerPools: boolean,
 ): Result<string> {
   if (isForRanges(options)) return ok(noBootId);
-  const noted = store.note(absentNote);
-  if (!noted.ok) return noted;
-  const wasAbsent = noted.value !== undefined;
+  const noteResult = store.note(noRunDirNote);
+  if (!noteResult.ok) return noteResult;
+  const wasAbsent = noteResult.value !== undefined;
   const access = checkPrivate(options.stateDir);
   if (hasContainerPools && !wasAbsent) return access.ok ? requiredBootId(options) : access;
   const bootId = access.ok ? optionalBootId(options) : noBootId;
   const isAbsent = bootId === noBootId;
   if (isAbsent === wasAbsent) return ok(bootId);
-  const stored = store.putNotes({ [absentNote]: isAbsent ? 'yes' : undefined });
+  const stored = store.putNotes({ [noRunDirNote]: isAbsent ? 'yes' : undefined });
   return stored.ok ? ok(bootId) : stored;
 }
 

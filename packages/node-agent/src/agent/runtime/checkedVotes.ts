@@ -13,9 +13,9 @@ import type { Store } from '../../store/index.ts';
 /** The prefix of the numbered notes that store the cache. Each holds the concatenated hashes of some votes. */
 const noteName = 'votes ';
 /** The length of one hash in base64 characters: 132 bits. */
-const sumLength = 22;
+const hashLength = 22;
 /** New hashes are stored in batches of this size. */
-const atOnce = 1024;
+const saveBatchSize = 1024;
 
 /** Verifies the signatures of votes, and remembers the valid ones across restarts. */
 export class CheckedVotes {
@@ -23,14 +23,14 @@ export class CheckedVotes {
   readonly #store: Pick<Store, 'notes' | 'putNotes'>;
   readonly #log: Log;
   /**
-   * The hashes of verified votes that were used since the start or the last checkpoint. `#before` has the cached hashes
+   * The hashes of verified votes that were used since the start or the last checkpoint. `#unusedHashes` has the cached hashes
    * that have not been used since then.
    */
-  #wanted = new Set<string>();
-  #before = new Set<string>();
+  #usedHashes = new Set<string>();
+  #unusedHashes = new Set<string>();
   /** The hashes of verified votes that are not in the database yet. */
-  #fresh: string[] = [];
-  #notes = 0;
+  #unsavedHashes: string[] = [];
+  #lastNoteNumber = 0;
 
   constructor(verify: Verify, store: Pick<Store, 'notes' | 'putNotes'>, log: Log) {
     this.#verify = verify;
@@ -39,22 +39,25 @@ export class CheckedVotes {
     const notes = store.notes(noteName);
     // Start with an empty cache if the notes cannot be read. Every vote is then verified again.
     if (!notes.ok) return;
-    for (const [name, sums] of notes.value) {
-      this.#notes = Math.max(this.#notes, Number(name.slice(noteName.length)) || 0);
-      for (let at = 0; at < sums.length; at += sumLength)
-        this.#before.add(sums.slice(at, at + sumLength));
+    for (const [name, hashes] of notes.value) {
+      this.#lastNoteNumber = Math.max(
+        this.#lastNoteNumber,
+        Number(name.slice(noteName.length)) || 0,
+      );
+      for (let at = 0; at < hashes.length; at += hashLength)
+        this.#unusedHashes.add(hashes.slice(at, at + hashLength));
     }
   }
 
   /** Verifies a signature, unless the cache already has it. */
   readonly verify: Verify = (member, bytes, signature) => {
-    const sum = sumOf(member, bytes, signature);
-    if (this.#wanted.has(sum)) return true;
-    const isKnown = this.#before.delete(sum);
+    const voteHash = hashVote(member, bytes, signature);
+    if (this.#usedHashes.has(voteHash)) return true;
+    const isKnown = this.#unusedHashes.delete(voteHash);
     if (!isKnown && !this.#verify(member, bytes, signature)) return false;
-    this.#wanted.add(sum);
-    if (!isKnown) this.#fresh.push(sum);
-    if (this.#fresh.length >= atOnce) this.save();
+    this.#usedHashes.add(voteHash);
+    if (!isKnown) this.#unsavedHashes.push(voteHash);
+    if (this.#unsavedHashes.length >= saveBatchSize) this.save();
     return true;
   };
 
@@ -62,29 +65,32 @@ export class CheckedVotes {
    * Drops the votes that were not used since the previous checkpoint, also from the store. Call it after a checkpoint.
    */
   prune(): void {
-    [this.#before, this.#wanted] = [this.#wanted, new Set()];
+    [this.#unusedHashes, this.#usedHashes] = [this.#usedHashes, new Set()];
     const stored = this.#store.notes(noteName);
     if (!stored.ok) return;
-    this.#fresh = [...this.#before];
+    this.#unsavedHashes = [...this.#unusedHashes];
     this.#write(Object.fromEntries([...stored.value.keys()].map((name) => [name, undefined])));
   }
 
   /** Stores the hashes of newly verified votes. */
   save(): void {
-    if (this.#fresh.length > 0) this.#write({});
+    if (this.#unsavedHashes.length > 0) this.#write({});
   }
 
   #write(dropped: Readonly<Record<string, undefined>>): void {
-    this.#notes += 1;
-    const name = `${noteName}${String(this.#notes).padStart(8, '0')}`;
-    const noted = this.#store.putNotes({ ...dropped, [name]: this.#fresh.join('') });
-    this.#fresh = [];
-    if (!noted.ok)
-      this.#log.debug({ problem: noted.error.message }, 'cannot store the list of verified votes');
+    this.#lastNoteNumber += 1;
+    const name = `${noteName}${String(this.#lastNoteNumber).padStart(8, '0')}`;
+    const noteResult = this.#store.putNotes({ ...dropped, [name]: this.#unsavedHashes.join('') });
+    this.#unsavedHashes = [];
+    if (!noteResult.ok)
+      this.#log.debug(
+        { problem: noteResult.error.message },
+        'cannot store the list of verified votes',
+      );
   }
 }
 
-function sumOf(member: MemberId, bytes: Uint8Array, signature: Uint8Array): string {
+function hashVote(member: MemberId, bytes: Uint8Array, signature: Uint8Array): string {
   const text = Buffer.concat([Buffer.from(`${member} `), signature, bytes]);
-  return hash('sha256', text, 'base64').slice(0, sumLength);
+  return hash('sha256', text, 'base64').slice(0, hashLength);
 }

@@ -14,16 +14,16 @@ export class DirectPaths {
     this.#paths = new Map(stored.map((hop) => [keyOf(hop), hop]));
   }
 
-  /** Records the working next hops that are outside every VPN, and drops the members that `working` omits. */
-  update(working: readonly WorkingHop[], isInVpn: (address: string) => boolean): void {
-    const direct = working.flatMap((hop) =>
+  /** Records the working next hops that are outside every VPN, and drops the members that `workingHops` omits. */
+  update(workingHops: readonly WorkingHop[], isInVpn: (address: string) => boolean): void {
+    const direct = workingHops.flatMap((hop) =>
       isInVpn(hop.address) ? (this.#paths.get(keyOf(hop)) ?? []) : hop,
     );
     this.#paths = new Map(direct.map((hop) => [keyOf(hop), hop]));
   }
 
   /** Returns the member's direct next hop in the family of `address`, or undefined if it never had one. */
-  of(member: MemberId, address: string): string | undefined {
+  directHop(member: MemberId, address: string): string | undefined {
     return this.#paths.get(keyOf({ member, address }))?.address;
   }
 

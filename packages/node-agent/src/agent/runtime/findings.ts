@@ -29,13 +29,13 @@ const heldNote = 'held-addresses';
 /** What this node knows about its host. */
 interface HostFindings {
   /** The networks, addresses and routers of this host. */
-  readonly near: Neighbourhood;
+  readonly localNetwork: Neighbourhood;
   /** The addresses of this host: those of `near`, and any that `readAddresses` last found besides. */
   readonly addresses: readonly Address[];
   /** The foreign machines that answer for addresses of this node. */
-  readonly foreign: Foreign;
+  readonly foreign: ForeignMachines;
   /** Addresses that are live on this host without a claim. */
-  readonly held: readonly Held[];
+  readonly held: readonly HeldAddress[];
 }
 
 /**
@@ -44,31 +44,32 @@ interface HostFindings {
 export interface FindingsStore extends HostFindings {
   /** Reads the addresses of this host's interfaces, without starting a program. */
   readAddresses(): void;
-  setNear(near: Neighbourhood): void;
-  setForeign(foreign: Foreign): void;
-  setHeld(held: readonly Held[]): void;
+  setLocalNetwork(near: Neighbourhood): void;
+  setForeign(foreign: ForeignMachines): void;
+  setHeld(held: readonly HeldAddress[]): void;
 }
 
 /** Inspects the host's networks, and loads the held addresses and foreign machines that the previous start stored. */
 export async function openFindings(state: State, log: Log, bootId: string): Promise<FindingsStore> {
   const tunnel = tunnelDevice(state.store.identity.network);
   const unknown: Neighbourhood = { networks: [], addresses: [], routers: [], tunnel };
-  const near = bootId === noBootId ? unknown : await neighbourhood(tunnel).catch(() => unknown);
+  const localNetwork =
+    bootId === noBootId ? unknown : await neighbourhood(tunnel).catch(() => unknown);
   const findings = {
-    near,
-    addresses: near.addresses,
+    localNetwork,
+    addresses: localNetwork.addresses,
     foreign: loadForeign(state, log),
     held: loadHeld(state, log, bootId),
     readAddresses(): void {
-      findings.addresses = withNewest(findings.near).addresses;
+      findings.addresses = withNewest(findings.localNetwork).addresses;
     },
-    setNear(found: Neighbourhood): void {
-      findings.near = found;
+    setLocalNetwork(found: Neighbourhood): void {
+      findings.localNetwork = found;
     },
-    setForeign(found: Foreign): void {
+    setForeign(found: ForeignMachines): void {
       findings.foreign = found;
     },
-    setHeld(found: readonly Held[]): void {
+    setHeld(found: readonly HeldAddress[]): void {
       findings.held = found;
     },
   };
@@ -76,7 +77,7 @@ export async function openFindings(state: State, log: Log, bootId: string): Prom
 }
 
 /** One held address. */
-export interface Held {
+export interface HeldAddress {
   readonly pool: string;
   readonly address: Address;
   /** The address in canonical notation. */
@@ -85,7 +86,7 @@ export interface Held {
   readonly where: string;
 }
 
-const heldShape = z.object({
+const heldSchema = z.object({
   bootId: z.string(),
   held: z.array(z.object({ pool: z.string(), text: z.string(), where: z.string() })),
 });
@@ -94,11 +95,11 @@ const heldShape = z.object({
  * Loads the held addresses that the previous start stored on this boot. A damaged note is only logged, because the
  * first scan of the host finds them again.
  */
-function loadHeld({ store }: State, log: Log, bootId: string): readonly Held[] {
+function loadHeld({ store }: State, log: Log, bootId: string): readonly HeldAddress[] {
   const text = store.note(heldNote);
   if (text.ok && text.value === undefined) return [];
   try {
-    const stored = heldShape.parse(JSON.parse((text.ok && text.value) || ''));
+    const stored = heldSchema.parse(JSON.parse((text.ok && text.value) || ''));
     return (stored.bootId === bootId ? stored.held : []).flatMap((each) => {
       const address = parseAddress(each.text);
       return address.ok ? [{ ...each, address: address.value }] : [];
@@ -110,7 +111,12 @@ function loadHeld({ store }: State, log: Log, bootId: string): readonly Held[] {
 }
 
 /** Stores the held addresses, replacing the previous list. */
-export function storeHeld({ store }: State, log: Log, bootId: string, all: readonly Held[]): void {
+export function storeHeld(
+  { store }: State,
+  log: Log,
+  bootId: string,
+  all: readonly HeldAddress[],
+): void {
   const held = all.map(({ pool, text, where }) => ({ pool, text, where }));
   const text = held.length === 0 ? undefined : JSON.stringify({ bootId, held });
   const stored = store.putNotes({ [heldNote]: text });
@@ -121,7 +127,10 @@ export function storeHeld({ store }: State, log: Log, bootId: string, all: reado
  * Returns the held addresses, except those that `hedgerow import` must still be able to claim for their containers. The
  * fence protects the omitted addresses.
  */
-export function heldInForce({ replica, signer }: Env, held: readonly Held[]): readonly Held[] {
+export function effectiveHeldAddresses(
+  { replica, signer }: Env,
+  held: readonly HeldAddress[],
+): readonly HeldAddress[] {
   const fences = held.length === 0 ? undefined : replica.fences?.of(signer.member);
   return held.filter(
     ({ pool, address }) => !awaitsImport(fences?.get(pool), signer.member, address),
@@ -131,14 +140,14 @@ export function heldInForce({ replica, signer }: Env, held: readonly Held[]): re
 const foreignNote = 'foreign-machines';
 
 /** The foreign machines that this node knows of. Replaced after each scan of the neighbour table. */
-export interface Foreign {
+export interface ForeignMachines {
   readonly machines: readonly Machine[];
   readonly reports: readonly ForeignStatus[];
   readonly warnings: readonly Condition[];
 }
 
 /** Loads the stored foreign machines. A damaged note is only logged, because the agent detects the machines again. */
-function loadForeign({ store }: State, log: Log): Foreign {
+function loadForeign({ store }: State, log: Log): ForeignMachines {
   const text = store.note(foreignNote);
   const machines = text.ok ? parseMachines(text.value ?? '[]') : undefined;
   if (machines === undefined)
@@ -164,16 +173,16 @@ export function isMigrating({ replica, signer }: Env, pool: string, address: Add
  * Records why a safety check could not run. An undefined `detail` means that the check ran, and clears the failure.
  * `status` shows the failure while it lasts, and the agent logs its beginning and its end.
  */
-export function noteBlind(
-  { blind, log }: { readonly blind: Map<string, Waiting>; readonly log: Log },
+export function recordCheckFailure(
+  { failedChecks, log }: { readonly failedChecks: Map<string, Waiting>; readonly log: Log },
   check: keyof WaitingArguments['blind'],
   detail: string | undefined,
 ): void {
   if (detail === undefined) {
-    if (blind.delete(check)) log.info({ check }, 'the safety check runs again');
+    if (failedChecks.delete(check)) log.info({ check }, 'the safety check runs again');
     return;
   }
   const entry = waiting('blind', check, { detail });
-  if (!blind.has(check)) log.warn({ check }, entry.message);
-  blind.set(check, entry);
+  if (!failedChecks.has(check)) log.warn({ check }, entry.message);
+  failedChecks.set(check, entry);
 }

@@ -2,7 +2,7 @@ import { ok, refuse } from '@hedgerow/core';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { silent } from '../../contract/log.ts';
 import type { Store } from '../../store/index.ts';
-import { createLateStore } from './storedSet.ts';
+import { createDeferredStore } from './storedSet.ts';
 
 beforeEach(() => {
   vi.useFakeTimers();
@@ -25,7 +25,7 @@ function lateStore(answer: Answer = ok(undefined)) {
   };
   const log = { ...silent, warn: (fields: object) => warnings.push(fields) };
   const stored: Uint8Array[] = [];
-  const late = createLateStore({ appendUpdates }, log, (each) => stored.push(each));
+  const late = createDeferredStore({ appendUpdates }, log, (each) => stored.push(each));
   return { late, writes, stored, warnings };
 }
 

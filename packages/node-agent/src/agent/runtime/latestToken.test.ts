@@ -2,7 +2,7 @@ import { ok } from '@hedgerow/core';
 import { expect, it } from 'vitest';
 import type { ReadToken } from '../../identity/token/index.ts';
 import type { Store } from '../../store/index.ts';
-import { contactsAfter } from './latestToken.ts';
+import { mergeTokenContacts } from './latestToken.ts';
 
 it.each([
   ['an earlier', 4000, ['Kb']],
@@ -13,5 +13,5 @@ it.each([
   const store = { note: () => ok(JSON.stringify(stored)) } as unknown as Store;
   const invitation = { madeAtMs, expiresAtMs: 9000 };
   const token = { dial: ['/p2p/Kc'], signed: new Uint8Array(), invitation } as unknown as ReadToken;
-  expect(contactsAfter(store, token).named).toEqual(named);
+  expect(mergeTokenContacts(store, token).named).toEqual(named);
 });

@@ -18,7 +18,7 @@ export interface TokenContacts {
   readonly expiresAtMs: number;
 }
 
-const shape = z.object({
+const contactsSchema = z.object({
   dial: z.array(z.string()),
   named: z.array(z.string()),
   madeAtMs: z.number(),
@@ -26,7 +26,7 @@ const shape = z.object({
 });
 
 /** The member id at the end of a multiaddr. */
-export function memberAt(address: string): MemberId | undefined {
+export function memberInMultiaddr(address: string): MemberId | undefined {
   return /\/p2p\/(\w+)$/.exec(address)?.[1];
 }
 
@@ -46,12 +46,12 @@ export function readOwnToken({ identity }: Store, text: string): Result<ReadToke
  * passes at every start must not displace a new one. An older token adds only its addresses.
  * A token's time has whole seconds, so two of the same second both count.
  */
-export function contactsAfter(
+export function mergeTokenContacts(
   store: Store,
   { dial, signed, invitation }: ReadToken,
 ): TokenContacts {
   const { madeAtMs, expiresAtMs } = invitation;
-  const keys = new Set([...dial.map(memberAt), decodeInvitation(signed)?.issuer]);
+  const keys = new Set([...dial.map(memberInMultiaddr), decodeInvitation(signed)?.issuer]);
   const named = [...keys].filter((key) => key !== undefined);
   const stored = loadContacts(store);
   if (stored === undefined || madeAtMs > stored.madeAtMs)
@@ -77,7 +77,7 @@ export function loadContacts(store: Store): TokenContacts | undefined {
   const stored = store.note(tokenNote);
   if (!stored.ok || stored.value === undefined) return undefined;
   try {
-    return shape.parse(JSON.parse(stored.value));
+    return contactsSchema.parse(JSON.parse(stored.value));
   } catch {
     return undefined;
   }

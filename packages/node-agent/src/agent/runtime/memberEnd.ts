@@ -12,11 +12,11 @@ const leftNote = 'left';
 /** The note that marks a member that was forgotten or revoked. */
 const endNote = 'ended';
 
-const leftText = refusal('left', 'start', {}).error.message;
+const hasLeftMessage = refusal('left', 'start', {}).error.message;
 
 /** The reason that plugins report after the agent has stopped, if this member has left. See `checkNotLeft`. */
 export function stopReason({ departures }: Pick<Parts, 'departures'>): string | undefined {
-  return departures.own === 'left' ? leftText : undefined;
+  return departures.leaveState === 'left' ? hasLeftMessage : undefined;
 }
 
 /**
@@ -32,8 +32,8 @@ export function checkNotLeft(parts: Pick<Parts, 'state' | 'runDirectory' | 'pool
   if (!found.ok) return found;
   const blocks = found.value;
   for (const block of blocks) runDirectory.close(block);
-  const live = stillUsed(blocks, true);
-  const message = live === '' ? leftText : `${leftText} ${live}.`;
+  const inUseText = stillUsed(blocks, true);
+  const message = inUseText === '' ? hasLeftMessage : `${hasLeftMessage} ${inUseText}.`;
   const pools = Object.fromEntries(parts.pools.map(({ name }) => [name, { reason: message }]));
   const confirmed = runDirectory.problems().length === 0;
   runDirectory.setReadiness({ ready: false, confirmed, reasons: [message], pools });
@@ -44,18 +44,21 @@ export function checkNotLeft(parts: Pick<Parts, 'state' | 'runDirectory' | 'pool
 export type MemberEnd = 'left' | 'forgotten' | 'revoked';
 
 /** Stores that this member was forgotten or revoked, for commands that read the state directory without an agent. */
-export function noteEnd({ state, log }: Pick<Parts, 'state' | 'log'>, { code }: Alarm): void {
+export function recordMemberEnd(
+  { state, log }: Pick<Parts, 'state' | 'log'>,
+  { code }: Alarm,
+): void {
   if (code !== 'forgotten' && code !== 'revoked') return;
-  const noted = state.store.putNotes({ [endNote]: code });
-  if (!noted.ok)
-    log.warn({ problem: noted.error.message }, `cannot record that this host is ${code}`);
+  const noteResult = state.store.putNotes({ [endNote]: code });
+  if (!noteResult.ok)
+    log.warn({ problem: noteResult.error.message }, `cannot record that this host is ${code}`);
 }
 
 /**
  * Reads from the database whether this member left, was forgotten or was revoked. Returns undefined if its agent
  * recorded none of these.
  */
-export function endOf({ store }: Pick<State, 'store'>): Result<MemberEnd | undefined> {
+export function readMemberEnd({ store }: Pick<State, 'store'>): Result<MemberEnd | undefined> {
   const ended = store.note(endNote);
   if (!ended.ok) return ended;
   if (ended.value === 'revoked' || ended.value === 'forgotten') return ok(ended.value);
@@ -71,9 +74,10 @@ export function onLeft({
   log,
   routes,
 }: Pick<Parts, 'departures' | 'events' | 'state' | 'log' | 'routes'>): void {
-  const noted = state.store.putNotes({ [leftNote]: 'yes' });
-  if (!noted.ok) log.warn({ problem: noted.error.message }, 'cannot record that this host left');
-  departures.own = 'left';
+  const noteResult = state.store.putNotes({ [leftNote]: 'yes' });
+  if (!noteResult.ok)
+    log.warn({ problem: noteResult.error.message }, 'cannot record that this host left');
+  departures.leaveState = 'left';
   detach(routes?.remove());
   events.emit('left');
 }

@@ -5,7 +5,7 @@ import type { MemberId } from '@hedgerow/core/crypto';
 import { nameValueLevel } from '@hedgerow/core/internal/levels';
 import type { NameLogView } from '@hedgerow/core/internal/nameLog';
 import type { Genesis } from '@hedgerow/core/membership';
-import { membersBelow } from '../admission/levels.ts';
+import { membersBelowLevel } from '../admission/levels.ts';
 import { durablePools } from './poolKinds.ts';
 
 /** The parts from which the view is built. */
@@ -20,15 +20,15 @@ export interface ViewSources {
 export function nameLogView(node: ViewSources, isLeaving: boolean): NameLogView {
   const { env, genesis } = node;
   const founders = genesis.founders.map(({ member }) => member);
-  const known = new Set([...founders, ...env.replica.members.keys(), env.signer.member]);
+  const knownMembers = new Set([...founders, ...env.replica.members.keys(), env.signer.member]);
   const pools = durablePools(node);
   return {
-    members: [...known].filter((member) => departureOf(node, member) === undefined),
+    members: [...knownMembers].filter((member) => departureOf(node, member) === undefined),
     departure: (member) => departureOf(node, member),
-    lostWith: (member) => lostWith(node, [...known], member),
+    lostWith: (member) => membersLostWith(node, [...knownMembers], member),
     pools: new Map(pools.map((pool) => [pool.name, bookPool(pool)])),
     isCreatorGone: pools.some(({ name }) => hasCreatorDeparted(node, name)),
-    allReadValues: () => membersBelow(env, env.signer.member, nameValueLevel).length === 0,
+    allReadValues: () => membersBelowLevel(env, env.signer.member, nameValueLevel).length === 0,
     isLeaving,
     isCopied: node.isCopied === true,
   };
@@ -44,9 +44,9 @@ function departureOf({ env }: ViewSources, member: MemberId): ReturnType<NameLog
  * The replicated set does not say when a member departed. A lost member's last guardians show who ran beside it, and
  * leave out the members that it had outlived. If none are known, its fellow guardians of other registers count.
  */
-function lostWith(
+function membersLostWith(
   { env }: ViewSources,
-  known: readonly MemberId[],
+  knownMembers: readonly MemberId[],
   lost: MemberId,
 ): readonly MemberId[] {
   const { registers, admissions } = env.replica;
@@ -54,10 +54,10 @@ function lostWith(
     registers.isOverridden(member) || (admissions.isRevoked(member) && !registers.isGone(member));
   const guardians = registers.latest(lost)?.members.map(({ member }) => member);
   if (guardians !== undefined) return guardians.filter(isRemovedUnsealed);
-  const guarded = known.filter((owner) => registers.hasKept(lost, owner));
-  return known
+  const guardedOwners = knownMembers.filter((owner) => registers.hasKept(lost, owner));
+  return knownMembers
     .filter(isRemovedUnsealed)
-    .filter((member) => guarded.some((owner) => registers.hasKept(member, owner)));
+    .filter((member) => guardedOwners.some((owner) => registers.hasKept(member, owner)));
 }
 
 function hasCreatorDeparted(node: ViewSources, pool: string): boolean {

@@ -7,17 +7,17 @@ import type { RunDirectory } from '../../rundir/index.ts';
 import { detach } from '../../support/bugs.ts';
 import { createTransport, defaultListen, type Transport } from '../../transport/index.ts';
 import type { DialFault, TransportOptions } from '../../transport/types.ts';
-import { createAllowance, sendRevocation } from '../admission/access.ts';
-import { answerJoin, whyNot } from '../admission/answerJoin.ts';
-import { alarmFor } from './audience.ts';
-import { memberAt } from './latestToken.ts';
-import { otherClusters } from './otherClusters.ts';
+import { createPublishLimitCheck, sendRevocation } from '../admission/access.ts';
+import { answerJoin, explainNonMember } from '../admission/answerJoin.ts';
+import { rewordAlarm } from './audience.ts';
+import { memberInMultiaddr } from './latestToken.ts';
+import { otherClusterAlarms } from './otherClusters.ts';
 import type { Parts, StoredNode } from './parts.ts';
 import { portSharingOf } from './portSharing.ts';
 import type { RequestHandlers } from './tasks.ts';
 
 /** The configured listen addresses, or the default ones. */
-export function listenOf({ listen }: Pick<AgentOptions, 'listen'>): readonly string[] {
+export function listenAddresses({ listen }: Pick<AgentOptions, 'listen'>): readonly string[] {
   return listen ?? defaultListen;
 }
 
@@ -32,12 +32,12 @@ export async function openTransport(
   const { options, state, env, shell, log, guests, preSharedKeys } = node;
   const requests = (): RequestHandlers | undefined => parts().tasks.requests.handlers();
   const { network, bootstrap } = state.store.identity;
-  const mayPublish = createAllowance(env, log);
+  const mayPublish = createPublishLimitCheck(env, log);
   const transport = await createTransport({
     key: state.key,
     keys: () => preSharedKeys.keys,
     network,
-    listen: listenOf(options),
+    listen: listenAddresses(options),
     advertise: options.advertise ?? [],
     bootstrap: options.peers ?? [],
     fallback: bootstrap,
@@ -63,14 +63,14 @@ export async function openTransport(
       },
       onNameLog: (from, frame) => parts().sharedNames.receive(from, frame),
       onDialFault: (fault) => reportDialFault(parts(), fault),
-      whyNot: (peer) => whyNot(node, peer),
+      whyNot: (peer) => explainNonMember(node, peer),
       onKeys: (from, encodedRing) => {
         if (preSharedKeys.receiveKeyRing(from, encodedRing)) transport.sendKeys(encodedRing);
-        const later = preSharedKeys.laterThan(encodedRing);
-        if (later !== undefined) transport.sendKeys(later, from);
+        const newerRing = preSharedKeys.ringIfNewerThan(encodedRing);
+        if (newerRing !== undefined) transport.sendKeys(newerRing, from);
       },
       ...requestHandlers(requests),
-      onJoin: (peer, question, seenAt) => answerJoin(parts(), peer, question, seenAt),
+      onJoin: (peer, question, remoteAddress) => answerJoin(parts(), peer, question, remoteAddress),
       onMessage: (from, message) => {
         guests.onMessage(from, message);
         // Grants are subject to the sender's publishing limit too, because this node would publish their records.
@@ -85,7 +85,8 @@ export async function openTransport(
         if (message.type === 'request') detach(parts().tasks.kernel.check(true).then(dispatch));
         else dispatch();
       },
-      checkGossip: (from, update) => (mayPublish(from) ? shell.offer(update, from) : 'ignore'),
+      checkGossip: (from, update) =>
+        mayPublish(from) ? shell.dispatchGossip(update, from) : 'ignore',
     },
   });
   return transport;
@@ -103,9 +104,9 @@ function onDemandAddresses(
 
 function reportDialFault({ transport, events, tasks, options }: Parts, fault: DialFault): void {
   const failed = transport.dials().filter(({ refusal }) => refusal?.code === fault);
-  for (const alarm of otherClusters(failed)) {
-    tasks.statusPublisher.soon();
-    events.emit('alarm', alarmFor(options, alarm));
+  for (const alarm of otherClusterAlarms(failed)) {
+    tasks.statusPublisher.publishSoon();
+    events.emit('alarm', rewordAlarm(options, alarm));
   }
 }
 
@@ -113,13 +114,13 @@ function requestHandlers(
   requests: () => RequestHandlers | undefined,
 ): Partial<TransportOptions['handlers']> {
   return {
-    onStatusQuery: () => requests()?.about(),
+    onStatusQuery: () => requests()?.nodeSummary(),
     onAlarmsQuery: () => requests()?.alarms(),
     onRoutesQuery: () => requests()?.routes(),
     onHealthQuery: async () => requests()?.health(),
     onScanRequest: async () => requests()?.scan(),
     onQuery: async (question, from) => requests()?.query(question, from),
-    onOrdered: (order) => requests()?.obey(order),
+    onOrdered: (order) => requests()?.handleOrder(order),
   };
 }
 
@@ -138,13 +139,13 @@ function requestedBlockUsage(
 }
 
 /** How long a revoked member stays connected, so that it can receive its revocation. */
-const partingMs = 1000;
+const disconnectDelayMs = 1000;
 
 /**
  * Tells the transport which members to stay connected to: all current ones or, in a large cluster, those that the
- * reducer chose. Disconnects revoked members after `partingMs`.
+ * reducer chose. Disconnects revoked members after `disconnectDelayMs`.
  */
-export function learnPeers({
+export function updateTransportPeers({
   env,
   transport,
   state,
@@ -160,9 +161,9 @@ export function learnPeers({
   const isDeparted = ({ member }: { readonly member: MemberId }): boolean =>
     registers.isGone(member) || !admissions.isAdmitted(member);
   // Do not dial retired members either. They are not in the member list, but a token or `peers` may still name them.
-  const named = [...state.store.identity.bootstrap, ...(options.peers ?? [])];
-  const retired = named
-    .flatMap((address) => memberAt(address) ?? [])
+  const configuredAddresses = [...state.store.identity.bootstrap, ...(options.peers ?? [])];
+  const retired = configuredAddresses
+    .flatMap((address) => memberInMultiaddr(address) ?? [])
     .filter((member) => registers.isGone(member));
   transport.setPeers(
     others.filter((each) => !isDeparted(each)).map(({ member, dial }) => ({ member, dial })),
@@ -171,6 +172,6 @@ export function learnPeers({
   for (const member of transport.remoteAddresses().keys()) {
     if (!admissions.isRevoked(member)) continue;
     detach(sendRevocation(env, transport, member));
-    setTimeout(() => detach(transport.disconnect(member)), partingMs).unref();
+    setTimeout(() => detach(transport.disconnect(member)), disconnectDelayMs).unref();
   }
 }

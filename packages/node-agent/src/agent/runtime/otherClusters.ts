@@ -10,7 +10,7 @@ const causes = [
 ] as const;
 
 /** At most one alarm per cause, because a node that missed a key rotation fails to dial every member. */
-export function otherClusters(dials: readonly DialState[]): readonly Alarm[] {
+export function otherClusterAlarms(dials: readonly DialState[]): readonly Alarm[] {
   return causes.flatMap(([fault, cause]) => {
     const failed = dials.find(({ connected, refusal }) => !connected && refusal?.code === fault);
     if (failed === undefined) return [];

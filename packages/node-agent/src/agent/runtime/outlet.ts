@@ -6,7 +6,7 @@ import { EventEmitter } from 'node:events';
 import type { Agent, AgentEvents } from '../../contract/agent.ts';
 import { call } from '../../support/bugs.ts';
 
-const names: Readonly<Record<keyof AgentEvents, true>> = {
+const eventNames: Readonly<Record<keyof AgentEvents, true>> = {
   ready: true,
   state: true,
   full: true,
@@ -22,37 +22,37 @@ const names: Readonly<Record<keyof AgentEvents, true>> = {
 };
 
 /** The source of the events that a program subscribes to with `Agent.on`. */
-export interface Outlet extends Pick<Agent, 'on' | 'off'> {
+export interface EventBuffer extends Pick<Agent, 'on' | 'off'> {
   /** Emits the buffered events in the next turn of the event loop, and stops buffering. */
   open(): void;
 }
 
 /** Buffers events from now until `open` is called. */
-export function createOutlet(events: {
+export function createEventBuffer(events: {
   on(name: keyof AgentEvents, listener: (...args: readonly unknown[]) => void): void;
-}): Outlet {
-  const outlet = new EventEmitter();
-  let waiting: (() => void)[] | undefined = [];
-  for (const name of Object.keys(names) as (keyof AgentEvents)[]) {
+}): EventBuffer {
+  const emitter = new EventEmitter();
+  let queue: (() => void)[] | undefined = [];
+  for (const name of Object.keys(eventNames) as (keyof AgentEvents)[]) {
     events.on(name, (...args: readonly unknown[]) => {
-      const emit = () => outlet.emit(name, ...args);
+      const emit = () => emitter.emit(name, ...args);
       // A listener that throws must not stop the reducer. The task that emits `durable` logs such exceptions itself.
       const deliver = name === 'durable' ? emit : () => call(emit);
-      if (waiting === undefined) deliver();
-      else waiting.push(deliver);
+      if (queue === undefined) deliver();
+      else queue.push(deliver);
     });
   }
   return {
     on: (event, listener) => {
-      outlet.on(event, listener);
+      emitter.on(event, listener);
     },
     off: (event, listener) => {
-      outlet.off(event, listener);
+      emitter.off(event, listener);
     },
     open: () => {
       setImmediate(() => {
-        const buffered = waiting ?? [];
-        waiting = undefined;
+        const buffered = queue ?? [];
+        queue = undefined;
         for (const deliver of buffered) deliver();
       });
     },

@@ -24,26 +24,26 @@ interface Node {
 const rangesNote = 'ranges';
 const rangesShape = z.array(z.object({ pool: z.string(), prefix: z.string() })).nullable();
 
-const key = Symbol('opened by openRanges');
+const rangesKey = Symbol('opened by openRanges');
 
 /** Marks the options of an agent that `openRanges` starts, without adding a public option. */
-export function forRanges(options: AgentOptions): AgentOptions {
-  return Object.assign({ [key]: true }, options);
+export function withRangesMarker(options: AgentOptions): AgentOptions {
+  return Object.assign({ [rangesKey]: true }, options);
 }
 
-/** True for options that `forRanges` has marked. */
+/** True for options that `withRangesMarker` has marked. */
 export function isForRanges(options: AgentOptions): boolean {
-  return key in options;
+  return rangesKey in options;
 }
 
 /** Attaches the ranges to their agent, without making them public. */
 export function withRanges(agent: Agent, ranges: OwnRanges | undefined): Agent {
-  return ranges === undefined ? agent : Object.assign({ [key]: ranges }, agent);
+  return ranges === undefined ? agent : Object.assign({ [rangesKey]: ranges }, agent);
 }
 
 /** The ranges that `withRanges` has attached. */
 export function rangesOf(agent: Agent): OwnRanges {
-  const ranges = (agent as { [key]?: OwnRanges })[key];
+  const ranges = (agent as { [rangesKey]?: OwnRanges })[rangesKey];
   if (ranges === undefined) throw new Error('openRanges did not start this agent');
   return ranges;
 }

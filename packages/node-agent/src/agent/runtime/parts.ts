@@ -16,14 +16,14 @@ import type { DurableAddresses, RunDirectory } from '../../rundir/index.ts';
 import type { State } from '../../store/index.ts';
 import type { Transport } from '../../transport/index.ts';
 import type { Guests } from '../admission/access.ts';
-import type { PreSharedKeys, RollCall } from '../admission/preSharedKeys.ts';
+import type { MemberPoll, PreSharedKeys } from '../admission/preSharedKeys.ts';
 import type { Journal } from '../journal/journal.ts';
 import type { CheckedVotes } from './checkedVotes.ts';
 import type { FindingsStore } from './findings.ts';
 import type { OwnRanges } from './ownRanges.ts';
 import type { SharedNames } from './sharedNames.ts';
 import type { Shell } from './shell.ts';
-import type { LateStore, StoredSet } from './storedSet.ts';
+import type { DeferredStore, StoredSet } from './storedSet.ts';
 import type { TaskReports } from './taskReports.ts';
 import type { Tasks } from './tasks.ts';
 
@@ -41,8 +41,8 @@ export interface StoredNode {
   readonly register: Versioned;
   readonly env: Env;
   readonly shell: Shell;
-  readonly lateStore: LateStore;
-  readonly shelve: StoredSet['shelve'];
+  readonly deferredStore: DeferredStore;
+  readonly evictUpdate: StoredSet['evictUpdate'];
   readonly compact: StoredSet['compact'];
   readonly votes: CheckedVotes;
   /**
@@ -61,7 +61,7 @@ export interface Parts extends StoredNode {
   readonly transport: Transport;
   readonly preSharedKeys: PreSharedKeys;
   readonly guests: Guests;
-  readonly rollCall: RollCall;
+  readonly pollMembers: MemberPoll;
   readonly runDirectory: RunDirectory;
   readonly routes: Routes | undefined;
   readonly tunnel?: Tunnel;
@@ -84,7 +84,7 @@ export interface Parts extends StoredNode {
    */
   readonly probeExempt: Map<string, Address>;
   /** The safety checks that could not run, by name. */
-  readonly blind: Map<string, Waiting>;
+  readonly failedChecks: Map<string, Waiting>;
 }
 
 /**
@@ -106,13 +106,13 @@ export interface PoolFiles {
 }
 
 /** How a `forget` ended. */
-export type Forgotten = Extract<ClusterEvent, { type: 'forgotten' }>;
+export type ForgottenEvent = Extract<ClusterEvent, { type: 'forgotten' }>;
 
 /** The progress of each `forget`, and of this node's `leave`, since the agent started. */
 interface Departures {
   /** The outcome of each member's `forget`; undefined while it is running. */
-  readonly forgets: Map<MemberId, Forgotten | undefined>;
-  own: LeaveReport['state'];
+  readonly forgets: Map<MemberId, ForgottenEvent | undefined>;
+  leaveState: LeaveReport['state'];
 }
 
 /** The loop that keeps routes, the tunnel and firewall rules in the kernel. */

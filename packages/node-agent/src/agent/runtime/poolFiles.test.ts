@@ -46,7 +46,7 @@ function published(spec: string, found: Found): string {
     findings: {
       readAddresses: () => undefined,
       addresses: own.map(addressOf),
-      near: { routers: routers.map(addressOf) },
+      localNetwork: { routers: routers.map(addressOf) },
       foreign: { machines: foreign.map(finding) },
       held: held.map(finding),
     },

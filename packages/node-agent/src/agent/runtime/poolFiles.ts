@@ -16,14 +16,14 @@ import type { Pool } from '@hedgerow/core/pool';
 import { isAllocatable } from '../../host/machine/poolAddresses.ts';
 import { single } from '../../support/addresses.ts';
 import type { Parts, PoolFiles } from './parts.ts';
-import { excluding, type PoolSources, unavailableHere } from './poolsHere.ts';
-import { prefixesWith, type Unavailable } from './unavailable.ts';
+import { type PoolSources, unavailableOnNode, withExclusions } from './poolsHere.ts';
+import { prefixesWithCause, type UnavailablePrefix } from './unavailable.ts';
 
 /** The most prefixes of hosts, routers and foreign machines in one file. Plugins parse them at each ADD. */
-const maxMachines = 512;
+const maxForeignMachines = 512;
 
 /** One pool as plugins and the reducer get it. */
-export interface Publication {
+export interface PoolPublication {
   readonly file: FencedPool;
   /**
    * The prefixes that the pool file excludes because of findings on this host. The reducer knows the other causes
@@ -41,8 +41,8 @@ export function createPoolFiles(
   let [isComplete, isFencePublished] = [false, true];
   /** The withheld and held addresses that were last reported to the reducer, by pool name. */
   const lastInputs = new Map<string, string>();
-  const adopting = new Set<Prefix>();
-  function notifyReducer({ file: { name }, withheld, held }: Publication): void {
+  const adoptingPrefixes = new Set<Prefix>();
+  function notifyReducer({ file: { name }, withheld, held }: PoolPublication): void {
     const input = [...withheld, ...held.map((each) => `held ${each}`)].join();
     if (input === (lastInputs.get(name) ?? '')) return;
     lastInputs.set(name, input);
@@ -53,12 +53,12 @@ export function createPoolFiles(
     const publications = publicationsOf(sources());
     const files = publications.map(({ file }) => file);
     const isUnfenced = files.every(({ fenced }) => fenced === undefined);
-    const allMachinesFit = files.every(({ exclude = [] }) => exclude.length < maxMachines);
+    const allMachinesFit = files.every(({ exclude = [] }) => exclude.length < maxForeignMachines);
     isComplete = findings.held.length === 0 && isUnfenced && allMachinesFit;
     const isWritten = runDirectory.setPools(files);
     isFencePublished = isWritten || isUnfenced;
     for (const publication of publications)
-      notifyReducer(withAdoptions(publication, [...adopting]));
+      notifyReducer(withAdoptions(publication, [...adoptingPrefixes]));
     return isWritten;
   }
   return {
@@ -67,10 +67,10 @@ export function createPoolFiles(
     isFencePublished: () => isFencePublished,
     whileAdopting(address, claim) {
       const prefix = single(address);
-      adopting.add(prefix);
+      adoptingPrefixes.add(prefix);
       write();
       return claim().finally(() => {
-        adopting.delete(prefix);
+        adoptingPrefixes.delete(prefix);
         write();
       });
     },
@@ -78,9 +78,12 @@ export function createPoolFiles(
 }
 
 /** Reports addresses that are being adopted as held instead of withheld. The reducer may then open their blocks, but not grant them. */
-function withAdoptions(publication: Publication, adopting: readonly Prefix[]): Publication {
+function withAdoptions(
+  publication: PoolPublication,
+  adoptingPrefixes: readonly Prefix[],
+): PoolPublication {
   const { file, withheld, held } = publication;
-  const inPool = adopting.filter((each) => covers(prefixOf(file.prefix), each));
+  const inPool = adoptingPrefixes.filter((each) => covers(prefixOf(file.prefix), each));
   if (inPool.length === 0) return publication;
   return {
     file,
@@ -90,14 +93,14 @@ function withAdoptions(publication: Publication, adopting: readonly Prefix[]): P
 }
 
 /** Reads this host's addresses again, and computes what plugins and the reducer must know about each pool. */
-export function publicationsOf(sources: PoolSources): readonly Publication[] {
+export function publicationsOf(sources: PoolSources): readonly PoolPublication[] {
   const { pools, findings, shell, options } = sources;
   findings.readAddresses();
   const blocks = shell.state.register.value.estate.holdings
     .filter(({ use }) => use === 'committed')
     .map(({ prefix }) => prefixOf(prefix));
   return pools.map((pool) =>
-    publicationOf(pool, unavailableHere(sources, pool), blocks, options.zone ?? ''),
+    publicationOf(pool, unavailableOnNode(sources, pool), blocks, options.zone ?? ''),
   );
 }
 
@@ -107,17 +110,17 @@ export function publicationsOf(sources: PoolSources): readonly Publication[] {
  */
 function publicationOf(
   pool: Pool,
-  unavailable: readonly Unavailable[],
+  unavailable: readonly UnavailablePrefix[],
   blocks: readonly Prefix[],
   zone: string,
-): Publication {
+): PoolPublication {
   const machines = machinesToList(pool, unavailable, blocks);
-  const withMachines = poolInZone(excluding(pool, machines), zone);
-  const held = prefixesWith(unavailable, 'held');
+  const withMachines = poolInZone(withExclusions(pool, machines), zone);
+  const held = prefixesWithCause(unavailable, 'held');
   const heldInFile = fitIntoFile(withMachines, mergePrefixes(held), blocks);
-  const fenced = prefixesWith(unavailable, 'fenced');
+  const fenced = prefixesWithCause(unavailable, 'fenced');
   return {
-    file: withFence(excluding(withMachines, heldInFile), fenced, blocks),
+    file: withFence(withExclusions(withMachines, heldInFile), fenced, blocks),
     withheld: [...machines, ...heldInFile].map(formatPrefix),
     held: held.map(formatPrefix),
   };
@@ -125,14 +128,17 @@ function publicationOf(
 
 function machinesToList(
   pool: Pool,
-  unavailable: readonly Unavailable[],
+  unavailable: readonly UnavailablePrefix[],
   blocks: readonly Prefix[],
 ): readonly Prefix[] {
-  const all = prefixesWith(unavailable, 'host-or-router', 'member-host', 'foreign');
+  const all = prefixesWithCause(unavailable, 'host-or-router', 'member-host', 'foreign');
   const needed = mergePrefixes(all.filter((each) => needsListing(pool, each)));
-  if (needed.length <= maxMachines) return needed;
-  const nearest = prefixesWith(unavailable, 'host-or-router');
-  return overlappingFirst(nearest, overlappingFirst(blocks, needed)).slice(0, maxMachines);
+  if (needed.length <= maxForeignMachines) return needed;
+  const hostAndRouterPrefixes = prefixesWithCause(unavailable, 'host-or-router');
+  return overlappingFirst(hostAndRouterPrefixes, overlappingFirst(blocks, needed)).slice(
+    0,
+    maxForeignMachines,
+  );
 }
 
 /** True if the pool file must exclude the prefix, because the pool's own settings would let containers have it. */
@@ -141,7 +147,7 @@ function needsListing(pool: Pool, prefix: Prefix): boolean {
   return !(pool.exclude ?? []).some((each) => covers(prefixOf(each), prefix));
 }
 
-function overlappingFirst(places: readonly Prefix[], all: readonly Prefix[]): readonly Prefix[] {
-  const isIn = (prefix: Prefix): boolean => places.some((each) => overlaps(prefix, each));
-  return [...all.filter(isIn), ...all.filter((each) => !isIn(each))];
+function overlappingFirst(preferred: readonly Prefix[], all: readonly Prefix[]): readonly Prefix[] {
+  const isPreferred = (prefix: Prefix): boolean => preferred.some((each) => overlaps(prefix, each));
+  return [...all.filter(isPreferred), ...all.filter((each) => !isPreferred(each))];
 }

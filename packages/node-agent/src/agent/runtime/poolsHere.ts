@@ -1,4 +1,4 @@
-/** Collects from a running node what `unavailableIn` needs. */
+/** Collects from a running node what `unavailablePrefixes` needs. */
 import { formatPrefix, type Prefix } from '@hedgerow/core/address';
 import type { NodeState } from '@hedgerow/core/cluster';
 import type { MemberId } from '@hedgerow/core/crypto';
@@ -7,13 +7,13 @@ import type { Holding } from '@hedgerow/core/estate';
 import type { Pool } from '@hedgerow/core/pool';
 import { announcedInPool } from '../../host/machine/poolAddresses.ts';
 import type { Parts } from './parts.ts';
-import { prefixesWith, type Unavailable, unavailableIn } from './unavailable.ts';
+import { prefixesWithCause, type UnavailablePrefix, unavailablePrefixes } from './unavailable.ts';
 
 /** The parts that know why an address is unavailable. */
 export type PoolSources = Pick<Parts, 'pools' | 'env' | 'shell' | 'findings' | 'options'>;
 
 /** The unavailable prefixes of a pool on this node. It reads only memory. */
-export function unavailableHere(sources: PoolSources, pool: Pool): readonly Unavailable[] {
+export function unavailableOnNode(sources: PoolSources, pool: Pool): readonly UnavailablePrefix[] {
   const { env, shell, findings, options } = sources;
   const { member: self, register, quarantined } = shell.state;
   const holdings = register.value.estate.holdings
@@ -28,12 +28,12 @@ export function unavailableHere(sources: PoolSources, pool: Pool): readonly Unav
   const memberHosts = hostsInPools(sources)
     .filter(([member]) => env.replica.admissions.isAdmitted(member))
     .flatMap(([, , prefixes]) => prefixes);
-  return unavailableIn(pool, {
+  return unavailablePrefixes(pool, {
     self,
     zone: options.zone ?? '',
     fence: env.replica.fences?.of(self).get(pool.name),
     holdings,
-    hostAndRouters: [...findings.addresses, ...findings.near.routers],
+    hostAndRouters: [...findings.addresses, ...findings.localNetwork.routers],
     memberHosts,
     foreign: findings.foreign.machines,
     held: findings.held,
@@ -53,15 +53,18 @@ export function isBlockClosed(
  * Returns the pools with the current addresses of hosts and routers excluded, for checks that must not mistake those
  * machines for containers.
  */
-export function withoutHostsHere(sources: PoolSources, pools: readonly Pool[]): readonly Pool[] {
+export function withHostsExcluded(sources: PoolSources, pools: readonly Pool[]): readonly Pool[] {
   sources.findings.readAddresses();
   return pools.map((pool) =>
-    excluding(pool, prefixesWith(unavailableHere(sources, pool), 'host-or-router', 'member-host')),
+    withExclusions(
+      pool,
+      prefixesWithCause(unavailableOnNode(sources, pool), 'host-or-router', 'member-host'),
+    ),
   );
 }
 
 /** The pool with these further exclusions. */
-export function excluding(pool: Pool, prefixes: readonly Prefix[]): Pool {
+export function withExclusions(pool: Pool, prefixes: readonly Prefix[]): Pool {
   if (prefixes.length === 0) return pool;
   return { ...pool, exclude: [...(pool.exclude ?? []), ...prefixes.map(formatPrefix)] };
 }
@@ -69,8 +72,8 @@ export function excluding(pool: Pool, prefixes: readonly Prefix[]): Pool {
 /** The members whose hosts have addresses inside a pool, with those addresses. Most clusters have none. */
 type Hosts = readonly (readonly [MemberId, MemberBody, readonly Prefix[]])[];
 
-/** Caches the last result of `hostsInPools` for each replica. `from` identifies the inputs of that result. */
-const last = new WeakMap<object, { readonly from: string; readonly hosts: Hosts }>();
+/** Caches the last result of `hostsInPools` for each replica. `cacheKey` identifies the inputs of that result. */
+const hostsCache = new WeakMap<object, { readonly cacheKey: string; readonly hosts: Hosts }>();
 
 /**
  * Lists the members whose hosts have addresses inside a pool, including departed and revoked members until they are
@@ -78,13 +81,13 @@ const last = new WeakMap<object, { readonly from: string; readonly hosts: Hosts 
  */
 export function hostsInPools({ pools, env: { replica } }: Pick<Parts, 'pools' | 'env'>): Hosts {
   const { members, memberChanges, checkpoint } = replica;
-  const from = [checkpoint?.id, memberChanges, ...pools.map(({ prefix }) => prefix)].join(' ');
-  const known = last.get(replica);
-  if (memberChanges !== undefined && known?.from === from) return known.hosts;
+  const cacheKey = [checkpoint?.id, memberChanges, ...pools.map(({ prefix }) => prefix)].join(' ');
+  const cached = hostsCache.get(replica);
+  if (memberChanges !== undefined && cached?.cacheKey === cacheKey) return cached.hosts;
   const hosts = [...members].flatMap(([member, body]): Hosts => {
     const prefixes = pools.flatMap((pool) => announcedInPool(pool, body));
     return prefixes.length === 0 ? [] : [[member, body, prefixes]];
   });
-  last.set(replica, { from, hosts });
+  hostsCache.set(replica, { cacheKey, hosts });
   return hosts;
 }

@@ -8,7 +8,7 @@ import { hash } from 'node:crypto';
 import type { MemberId, Signer, Verify } from '@hedgerow/core/crypto';
 
 /** The cache holds this many signatures, in about 50 kB. That covers a burst of grants. */
-const cachedSignatures = 512;
+const cacheCapacity = 512;
 
 /** The means by which a node signs and verifies. */
 export interface Signatures {
@@ -21,7 +21,7 @@ export interface Signatures {
  */
 export function withRecentSignatures(
   { signer, verify }: Signatures,
-  capacity: number = cachedSignatures,
+  capacity: number = cacheCapacity,
 ): Signatures {
   const valid = new Set<string>();
   function remember(key: string): void {

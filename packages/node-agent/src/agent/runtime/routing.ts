@@ -49,11 +49,12 @@ import type { Transport } from '../../transport/index.ts';
 import { clusterInputs } from './kernelInputs.ts';
 import type { Routes, StoredNode, Tunnel } from './parts.ts';
 import { TunnelTracker } from './tunnel.ts';
-import { releaseTunnelAddresses, tunnelAddresses, usedInDrain } from './tunnelAddresses.ts';
+import { releaseTunnelAddresses, tunnelAddresses, usedWhileDraining } from './tunnelAddresses.ts';
 import { Underlay } from './underlay.ts';
-import { copyStateOf, WireguardSessions } from './wireguardSessions.ts';
+import { cloneEvidenceOf, WireguardSessions } from './wireguardSessions.ts';
 
-interface Needs extends Pick<StoredNode, 'options' | 'log' | 'env' | 'shell' | 'bootId' | 'state'> {
+interface Dependencies
+  extends Pick<StoredNode, 'options' | 'log' | 'env' | 'shell' | 'bootId' | 'state'> {
   /** The cluster id. */
   readonly network: string;
   readonly transport: Pick<Transport, 'remoteAddresses'>;
@@ -67,24 +68,24 @@ interface Needs extends Pick<StoredNode, 'options' | 'log' | 'env' | 'shell' | '
  * Starts the loop that keeps the kernel in the desired state, unless this agent manages neither routes nor firewall
  * rules.
  */
-export function openRoutes(needs: Needs): {
+export function openRoutes(deps: Dependencies): {
   readonly routes: Routes | undefined;
   readonly routeProblems: () => readonly RouteProblem[];
   readonly tunnel?: Tunnel;
 } {
-  const { options } = needs;
+  const { options } = deps;
   const isManaging =
     routeModeOf(options).writesRoutes ||
     options.preserveSource !== undefined ||
     options.forwarding !== undefined ||
     options.dns !== undefined ||
     scriptState(options.stateDir) !== 'absent';
-  if (!isManaging || needs.bootId === noBootId)
+  if (!isManaging || deps.bootId === noBootId)
     return { routes: undefined, routeProblems: () => [] };
   // Remove the desired state that the previous agent left in the run directory. Otherwise `up` would confirm the old
   // settings before this agent has applied the new ones.
   publishState(options.runDir ?? defaultRunDir, undefined);
-  const routes = new Routing(needs);
+  const routes = new Routing(deps);
   const { tunnel } = routes;
   return { routes, routeProblems: () => routes.problems, ...(tunnel && { tunnel }) };
 }
@@ -93,7 +94,7 @@ class Routing implements Routes {
   readonly tunnel: TunnelTracker | undefined;
   problems: readonly RouteProblem[] = [];
   readonly firewallWritten: Promise<void>;
-  readonly #needs: Needs;
+  readonly #deps: Dependencies;
   readonly #bridgeWatch: { close(): void };
   readonly #loop: KernelLoop;
   readonly #underlay: Underlay;
@@ -104,22 +105,22 @@ class Routing implements Routes {
   #lastRound: { readonly state: KernelState; readonly outcome: Outcome } | undefined;
   #removal: Promise<void> | undefined;
 
-  constructor(needs: Needs) {
-    this.#needs = needs;
-    this.#underlay = new Underlay(needs);
+  constructor(deps: Dependencies) {
+    this.#deps = deps;
+    this.#underlay = new Underlay(deps);
     const {
       options,
       network,
       state: { key },
-    } = needs;
+    } = deps;
     const { encrypts, hasTunnel } = routeModeOf(options);
     const pair = encrypts ? tunnelKeyOf(key, network) : undefined;
     const port = options.tunnelPort ?? defaultTunnelPort;
     this.#sessions =
       pair &&
       new WireguardSessions({ network, self: key.member, port, key: pair.publicKey }, thisKernel);
-    this.tunnel = hasTunnel ? new TunnelTracker(needs, this.#underlay, this.#sessions) : undefined;
-    this.#bridgeWatch = watchClosedBridges(needs.options.stateDir, () => this.update());
+    this.tunnel = hasTunnel ? new TunnelTracker(deps, this.#underlay, this.#sessions) : undefined;
+    this.#bridgeWatch = watchClosedBridges(deps.options.stateDir, () => this.update());
     let onFirewall: () => void;
     this.firewallWritten = new Promise((resolve) => {
       onFirewall = resolve;
@@ -127,8 +128,8 @@ class Routing implements Routes {
     this.#loop = new KernelLoop({
       kernel: { ...thisKernel, tunnelSecret: pair?.privateKey, ownTables: new Map() },
       watch: watchKernelEvents,
-      periodMs: Math.min(30_000, 6 * needs.shell.state.tuning.heartbeatMs),
-      desired: () => this.#desired(),
+      periodMs: Math.min(30_000, 6 * deps.shell.state.tuning.heartbeatMs),
+      desired: () => this.#desiredState(),
       onPart: (name) => {
         if (name === 'IPv6 firewall rules') onFirewall();
       },
@@ -169,9 +170,9 @@ class Routing implements Routes {
 
   remove(): Promise<void> {
     this.#removal = this.stop().then(async () => {
-      const state = emptyState(this.#needs.network, this.#needs.pools());
-      await this.#needs.ownForwarding.release(state).catch(({ message }: Error) => {
-        this.#needs.log.warn({}, `cannot turn IP forwarding off again: ${message}`);
+      const state = emptyState(this.#deps.network, this.#deps.pools());
+      await this.#deps.ownForwarding.release(state).catch(({ message }: Error) => {
+        this.#deps.log.warn({}, `cannot turn IP forwarding off again: ${message}`);
       });
       this.#report(state, await applyState(state));
     });
@@ -179,7 +180,7 @@ class Routing implements Routes {
   }
 
   #managesForwarding(): boolean {
-    const { forwarding, stateDir } = this.#needs.options;
+    const { forwarding, stateDir } = this.#deps.options;
     return forwarding === undefined ? scriptState(stateDir) === 'unedited' : forwarding === 'on';
   }
 
@@ -187,49 +188,49 @@ class Routing implements Routes {
     Pick<KernelInputs, 'ownForwarding' | 'hostBridges' | 'closedBridges'>
   > {
     if (!this.#managesForwarding()) return {};
-    const routed = this.#needs.pools().filter(({ routes }) => routes !== 'none');
+    const routed = this.#deps.pools().filter(({ routes }) => routes !== 'none');
     return {
-      ownForwarding: await this.#needs.ownForwarding.claim(
+      ownForwarding: await this.#deps.ownForwarding.claim(
         routed.map(({ prefix }) => familyOf(prefix)),
       ),
       hostBridges: await hostBridges(),
-      closedBridges: readClosedBridges(this.#needs.options.stateDir),
+      closedBridges: readClosedBridges(this.#deps.options.stateDir),
     };
   }
 
-  async #desired(): Promise<KernelState> {
-    const needs = this.#needs;
-    const { options, network, shell } = needs;
+  async #desiredState(): Promise<KernelState> {
+    const deps = this.#deps;
+    const { options, network, shell } = deps;
     const forwarding = await this.#forwardingInputs();
     const networks = withDriverBridges(await hostNetworks(), options.stateDir);
-    needs.onNetworks(networks);
-    const otherRoutes = clusterInputs(needs).takeovers.size > 0 ? await hostRoutes() : [];
+    deps.onNetworks(networks);
+    const otherRoutes = clusterInputs(deps).takeovers.size > 0 ? await hostRoutes() : [];
     const routers = routeModeOf(options).exportsBlocks ? await defaultHops() : [];
-    const pools = needs.pools();
-    const allocated = this.tunnel && (await tunnelAddresses({ ...needs, pools }));
+    const pools = deps.pools();
+    const allocated = this.tunnel && (await tunnelAddresses({ ...deps, pools }));
     this.#lacksTunnelAddress = allocated?.isComplete === false && shell.state.booted;
-    const own = this.tunnel || this.#managesForwarding() ? hostAddresses(pools) : [];
-    const sessions = await this.#sessions?.inputs(copyStateOf(shell.state));
+    const ownAddresses = this.tunnel || this.#managesForwarding() ? hostAddresses(pools) : [];
+    const sessions = await this.#sessions?.inputs(cloneEvidenceOf(shell.state));
     this.#hasExpiredPeers = sessions !== undefined && sessions.expired.length > 0;
-    const paths = await this.#underlay.inputs(networks, own);
+    const paths = await this.#underlay.inputs(networks, ownAddresses);
     return desiredState({
-      ...clusterInputs(needs),
+      ...clusterInputs(deps),
       options,
       network,
       pools,
       networks,
       ...paths,
       ...(sessions && { sessions }),
-      hasUsedEncryption: (needs.env.replica.levels?.of(shell.state.member) ?? 0) >= encryptionLevel,
+      hasUsedEncryption: (deps.env.replica.levels?.of(shell.state.member) ?? 0) >= encryptionLevel,
       ...forwarding,
       otherRoutes,
       defaultHops: routers,
-      hostAddresses: own,
+      hostAddresses: ownAddresses,
       outerInterfaces: forwarding.ownForwarding?.length ? outerInterfaces(networks) : [],
       tunnelAddresses: allocated?.addresses ?? [],
       probeRoutes: this.#probeRoutes,
       // The level that the cluster needs stays when the property is unset.
-      hasUsedIsolation: (needs.env.replica.levels?.needed ?? 0) >= levelOfPool({ isolated: true }),
+      hasUsedIsolation: (deps.env.replica.levels?.needed ?? 0) >= levelOfPool({ isolated: true }),
       script: scriptState(options.stateDir),
       lacksIpv6: options.dns === 'on' && !existsSync('/proc/net/if_inet6'),
     });
@@ -237,24 +238,24 @@ class Routing implements Routes {
 
   #report(state: KernelState, outcome: Outcome): void {
     const { failures, refusedRoutes } = outcome;
-    const { options, log } = this.#needs;
+    const { options, log } = this.#deps;
     this.tunnel?.record(state, outcome);
     if (failures['WireGuard peers'] === undefined)
       this.#sessions?.record(state.tunnel?.peers ?? []);
     if (failures['tunnel device'] === undefined)
-      releaseTunnelAddresses(this.#needs, state.tunnel?.device.addresses);
-    const carriers: PartName[] = [
+      releaseTunnelAddresses(this.#deps, state.tunnel?.device.addresses);
+    const trafficParts: PartName[] = [
       'WireGuard device',
       'tunnel device',
       'WireGuard peers',
       'tunnel peers',
       'routes',
     ];
-    if (routeModeOf(options).exportsBlocks) carriers.push('blackholes');
-    const node = { state: this.#needs.shell.state, env: this.#needs.env };
+    if (routeModeOf(options).exportsBlocks) trafficParts.push('blackholes');
+    const node = { state: this.#deps.shell.state, env: this.#deps.env };
     this.problems = [
       ...routeProblems(state.unroutable, (member) => !seemsAlive(node, member)),
-      ...carriers
+      ...trafficParts
         .flatMap((part) => failures[part] ?? [])
         .slice(0, 1)
         .map((reason) => ({ prefix: '', reason, isRefused: true as const })),
@@ -279,16 +280,16 @@ class Routing implements Routes {
  * Returns a function to call after the reducer has run. That function updates the routes after a change of this node's
  * holdings, its fences, a drain, whether it may be a copy, or its flags `booted`, `isLeaving` and `quarantined`.
  */
-export function followOwnSpace({
+export function createRouteRefresher({
   routes,
   shell,
 }: Pick<StoredNode, 'shell'> & { readonly routes: Routes | undefined }): () => void {
   let last: readonly unknown[] = [];
   return () => {
     const { register, booted, isLeaving, quarantined, fences } = shell.state;
-    const copy = copyStateOf(shell.state);
-    const drain = [internalState(shell.state).drains?.listed, usedInDrain(shell)];
-    const now = [
+    const copy = cloneEvidenceOf(shell.state);
+    const drain = [internalState(shell.state).drains?.listed, usedWhileDraining(shell)];
+    const current = [
       register.value.estate.holdings,
       booted,
       isLeaving,
@@ -297,8 +298,8 @@ export function followOwnSpace({
       copy,
       ...drain,
     ];
-    if (now.some((each, at) => each !== last[at])) routes?.update();
-    last = now;
+    if (current.some((each, at) => each !== last[at])) routes?.update();
+    last = current;
   };
 }
 

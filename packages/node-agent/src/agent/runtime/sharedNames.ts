@@ -24,9 +24,9 @@ import { nextTurn, oncePerTurn } from '../../support/turns.ts';
 import { nameLogView, type ViewSources } from './nameLogView.ts';
 import { durablePools } from './poolKinds.ts';
 import type { Shell } from './shell.ts';
-import { unanswered } from './unanswered.ts';
+import { refuseUnanswered } from './unanswered.ts';
 
-interface Needs extends ViewSources {
+interface Dependencies extends ViewSources {
   readonly state: {
     readonly key: Pick<State['key'], 'member'>;
     readonly store: Pick<State['store'], 'storeId' | 'persistNameLog'>;
@@ -53,8 +53,8 @@ export interface WaitOptions {
 type Outcome = Result<readonly NameBinding[]>;
 
 /** A call that waits for its answer. */
-interface Call {
-  readonly untilMs: number;
+interface PendingCall {
+  readonly deadlineMs: number;
   readonly isRead: boolean;
   end(outcome: Outcome): void;
 }
@@ -69,7 +69,7 @@ const tickMs = 100;
 /** The interval between attempts at a failed write. */
 const retryMs = 500;
 /** How often the name log's view of members and pools is rebuilt, because some membership changes raise no event. */
-const viewMs = 1_000;
+const viewRefreshMs = 1_000;
 /** A start loads this many rows in one turn of the event loop. */
 const rowsPerTurn = 500;
 
@@ -102,24 +102,24 @@ export async function loadNames(store: State['store']): Promise<Result<NameLogLo
 export class SharedNames {
   /** Why the latest write failed, while it is being retried. */
   storageProblem: string | undefined;
-  readonly #node: Needs;
+  readonly #node: Dependencies;
   readonly #log: NameLog;
-  readonly #calls = new Map<number, Call>();
+  readonly #calls = new Map<number, PendingCall>();
   readonly #timers: Timers;
   readonly #flushSoon: () => void;
   #ports: Ports | undefined;
   #timer: ReturnType<Timers['every']> | undefined;
-  #viewedMs = 0;
+  #viewUpdatedAtMs = 0;
   #lastStatus = '';
-  #needed: readonly MemberId[] = [];
-  #connected = '';
+  #neededMembers: readonly MemberId[] = [];
+  #connectedKey = '';
   #isLeaving = false;
   #isStopped = false;
   #onMayLeave: (() => void) | undefined;
 
   /** The agent calls `open`. The simulator passes its own timers, and a repeatable id of this start. */
   constructor(
-    node: Needs,
+    node: Dependencies,
     loader: NameLogLoader,
     timers: Timers = realTimers,
     start: string = randomBytes(8).toString('hex'),
@@ -127,13 +127,13 @@ export class SharedNames {
     const { key, store } = node.state;
     const identity = { member: key.member, store: store.storeId, start };
     this.#timers = timers;
-    this.#flushSoon = oncePerTurn(() => this.#guarded(() => this.#flush()), timers.soon);
+    this.#flushSoon = oncePerTurn(() => this.#runGuarded(() => this.#flush()), timers.soon);
     this.#node = node;
     this.#log = new NameLog(identity, loader, nameLogView(node, false), node.env.nowMs);
   }
 
   /** Loads the stored replica in slices. Codes: `storage-...`. */
-  static async open(node: Needs & { readonly state: State }): Promise<Result<SharedNames>> {
+  static async open(node: Dependencies & { readonly state: State }): Promise<Result<SharedNames>> {
     const loaded = await loadNames(node.state.store);
     return loaded.ok ? ok(new SharedNames(node, loaded.value)) : loaded;
   }
@@ -149,7 +149,7 @@ export class SharedNames {
   }
 
   /** True if this replica's history is known to include that point. */
-  hasPassed(at: { readonly index: number; readonly author: string }): boolean {
+  includesPosition(at: { readonly index: number; readonly author: string }): boolean {
     return this.#log.hasPassed(at);
   }
 
@@ -182,18 +182,18 @@ export class SharedNames {
   /** Updates what the name log knows of members and pools. Call it when either has changed. */
   refresh(): void {
     if (this.#ports === undefined || durablePools(this.#node).length === 0) return;
-    this.#viewedMs = this.#node.env.nowMs;
+    this.#viewUpdatedAtMs = this.#node.env.nowMs;
     const { env, shell } = this.#node;
     const stopsVoting = this.#isLeaving || drainEndsVote({ state: shell.state, env });
     this.#log.setView(nameLogView(this.#node, stopsVoting));
-    this.#timer ??= this.#timers.every(tickMs, () => this.#guarded(() => this.#tick()));
+    this.#timer ??= this.#timers.every(tickMs, () => this.#runGuarded(() => this.#tick()));
     this.#flushSoon();
   }
 
   /** Passes a member's message to the name log, which validates it. */
   receive(from: MemberId, frame: Uint8Array): void {
     if (!this.#isRunning) return;
-    this.#guarded(() => this.#log.receive(from, frame, this.#node.env.nowMs));
+    this.#runGuarded(() => this.#log.receive(from, frame, this.#node.env.nowMs));
     this.#flushSoon();
   }
 
@@ -213,20 +213,20 @@ export class SharedNames {
   ): void {
     if (this.#ports === undefined) return resolve(refusalOf('stopped'));
     if (signal?.aborted) return resolve(refusalOf('aborted'));
-    if (!this.#isRunning) return resolve(unanswered(this.#node, this.status(), 'not-ready'));
-    const number = this.#log.call(command);
+    if (!this.#isRunning) return resolve(refuseUnanswered(this.#node, this.status(), 'not-ready'));
+    const callId = this.#log.call(command);
     this.#flushSoon();
     // Listen on a derived signal, because Node warns if many calls add listeners to the same one.
-    const own = signal && AbortSignal.any([signal]);
-    const abort = (): void => this.#cancel(number, 'aborted');
+    const derivedSignal = signal && AbortSignal.any([signal]);
+    const abort = (): void => this.#cancel(callId, 'aborted');
     const end = (outcome: Outcome): void => {
-      own?.removeEventListener('abort', abort);
-      this.#calls.delete(number);
+      derivedSignal?.removeEventListener('abort', abort);
+      this.#calls.delete(callId);
       resolve(outcome);
     };
-    own?.addEventListener('abort', abort);
-    const untilMs = this.#node.env.nowMs + waitMs;
-    this.#calls.set(number, { untilMs, isRead: command.type === 'read', end });
+    derivedSignal?.addEventListener('abort', abort);
+    const deadlineMs = this.#node.env.nowMs + waitMs;
+    this.#calls.set(callId, { deadlineMs, isRead: command.type === 'read', end });
   }
 
   /**
@@ -242,7 +242,7 @@ export class SharedNames {
   }
 
   /** Cancels a `leave` that has not proceeded yet. */
-  stay(): void {
+  cancelLeave(): void {
     this.#isLeaving = false;
     this.#onMayLeave = undefined;
     this.refresh();
@@ -253,22 +253,22 @@ export class SharedNames {
     return this.#onMayLeave !== undefined;
   }
 
-  #cancel(number: number, code: 'aborted' | 'not-ready'): void {
-    const call = this.#calls.get(number);
-    const mayApply = this.#log.cancel(number);
+  #cancel(callId: number, code: 'aborted' | 'not-ready'): void {
+    const call = this.#calls.get(callId);
+    const mayApply = this.#log.cancel(callId);
     const outcome = mayApply && !call?.isRead ? 'unconfirmed' : code;
     if (code === 'not-ready' && this.storageProblem !== undefined) call?.end(refusalOf('storage'));
-    else call?.end(unanswered(this.#node, this.status(), outcome));
+    else call?.end(refuseUnanswered(this.#node, this.status(), outcome));
   }
 
   #tick(): void {
     const { nowMs } = this.#node.env;
-    if (nowMs - this.#viewedMs >= viewMs) this.refresh();
-    for (const [number, { untilMs }] of this.#calls)
-      if (nowMs >= untilMs) this.#cancel(number, 'not-ready');
+    if (nowMs - this.#viewUpdatedAtMs >= viewRefreshMs) this.refresh();
+    for (const [callId, { deadlineMs }] of this.#calls)
+      if (nowMs >= deadlineMs) this.#cancel(callId, 'not-ready');
     this.#flushSoon();
     const { index: _, ...status } = this.#log.status(nowMs);
-    this.#needed = status.needed;
+    this.#neededMembers = status.needed;
     this.#noteConnections();
     if (status.mayLeave) {
       this.#onMayLeave?.();
@@ -284,9 +284,9 @@ export class SharedNames {
    */
   #noteConnections(): void {
     const { peers } = this.#node.shell.state;
-    const connected = this.#needed.filter((member) => peers.get(member)?.connected).join();
-    if (connected !== this.#connected || !this.#isRunning) this.#log.wake();
-    this.#connected = connected;
+    const connected = this.#neededMembers.filter((member) => peers.get(member)?.connected).join();
+    if (connected !== this.#connectedKey || !this.#isRunning) this.#log.wake();
+    this.#connectedKey = connected;
   }
 
   #flush(): void {
@@ -296,7 +296,7 @@ export class SharedNames {
     if (changes.length > 0) this.#ports?.onChanges(changes);
     for (const { call, outcome } of answers) this.#calls.get(call)?.end(outcome);
     // Write to disk in the next turn, after the messages were sent, so that this node and its peers write in parallel.
-    if (writes.size > 0) this.#timers.soon(() => this.#guarded(() => this.#write(writes)));
+    if (writes.size > 0) this.#timers.soon(() => this.#runGuarded(() => this.#write(writes)));
   }
 
   /**
@@ -304,12 +304,14 @@ export class SharedNames {
    * so without this filter a large cluster would connect every member to every other.
    */
   #isWorthSending(to: MemberId): boolean {
-    return this.#node.shell.state.peers.get(to)?.connected === true || this.#needed.includes(to);
+    return (
+      this.#node.shell.state.peers.get(to)?.connected === true || this.#neededMembers.includes(to)
+    );
   }
 
   #write(rows: NameLogOutput['writes']): void {
     this.#node.state.store.persistNameLog(rows, (stored) =>
-      this.#guarded(() => this.#onWritten(rows, stored)),
+      this.#runGuarded(() => this.#onWritten(rows, stored)),
     );
   }
 
@@ -318,11 +320,11 @@ export class SharedNames {
     if (stored.ok) {
       this.#log.stored();
       this.#flush();
-    } else this.#timers.after(retryMs, () => this.#guarded(() => this.#write(rows)));
+    } else this.#timers.after(retryMs, () => this.#runGuarded(() => this.#write(rows)));
   }
 
   /** Runs `work` unless the replica has stopped. An exception stops the replica, but not the program that embeds it. */
-  #guarded(work: () => void): void {
+  #runGuarded(work: () => void): void {
     const ports = this.#ports;
     if (ports === undefined) return;
     try {

@@ -138,23 +138,23 @@ describe('the shell', () => {
 
   it('relays only gossip that the reducer has accepted', () => {
     const { shell } = shellWith([]);
-    expect(shell.offer(update, 'b')).toBe('accept');
+    expect(shell.dispatchGossip(update, 'b')).toBe('accept');
     world.step.mockReturnValue({ effects: [{ type: 'reject', message: 'forged' }] });
-    expect(shell.offer(update, 'b')).toBe('reject');
+    expect(shell.dispatchGossip(update, 'b')).toBe('reject');
     world.step.mockReturnValue({ effects: [{ type: 'ignore' }] });
-    expect(shell.offer(update, 'b')).toBe('ignore');
+    expect(shell.dispatchGossip(update, 'b')).toBe('ignore');
     world.step.mockReturnValue({ effects: [] });
-    expect(shell.offer(update, 'b')).toBe('accept');
+    expect(shell.dispatchGossip(update, 'b')).toBe('accept');
     shell.stop();
-    expect(shell.offer(update, 'b')).toBe('ignore');
+    expect(shell.dispatchGossip(update, 'b')).toBe('ignore');
   });
 
   it('does not relay gossip that arrives before its ports are connected, but processes it afterwards', () => {
     const { shell, given } = shellWith([], {}, (early) => {
-      expect(early.offer(update, 'b')).toBe('ignore');
+      expect(early.dispatchGossip(update, 'b')).toBe('ignore');
     });
     expect(given).toEqual([{ type: 'gossip', update, from: 'b' }]);
-    expect(shell.offer(update, 'c')).toBe('accept');
+    expect(shell.dispatchGossip(update, 'c')).toBe('accept');
   });
 
   it('ignores gossip that makes the reducer throw, and all later gossip', () => {
@@ -163,9 +163,9 @@ describe('the shell', () => {
     world.step.mockImplementation(() => {
       throw new Error('an invariant broke');
     });
-    expect(shell.offer(update, 'b')).toBe('ignore');
+    expect(shell.dispatchGossip(update, 'b')).toBe('ignore');
     expect(broken).toHaveBeenCalledOnce();
-    expect(shell.offer(update, 'b')).toBe('ignore');
+    expect(shell.dispatchGossip(update, 'b')).toBe('ignore');
     expect(world.step).toHaveBeenCalledOnce();
   });
 });

@@ -69,7 +69,7 @@ export class Shell {
   #ports: ShellPorts | undefined;
   readonly #inputs: Input[] = [];
   /** The results of the durable writes that the reducer has just requested. It gets them before any queued input. */
-  readonly #answers: Input[] = [];
+  readonly #writeResults: Input[] = [];
   #isRunning = false;
   #isStopped = false;
   #timer: NodeJS.Timeout | undefined;
@@ -87,22 +87,22 @@ export class Shell {
   /** Sets the ports, and processes the inputs that were queued until now. */
   connect(ports: ShellPorts): void {
     this.#ports = ports;
-    this.#work();
+    this.#processInputs();
   }
 
   dispatch(input: Input): void {
     this.#inputs.push(input);
-    this.#work();
+    this.#processInputs();
   }
 
   /**
    * Passes gossip to the reducer, and returns the verdict for the transport. `reject`: the update is hostile. `ignore`:
    * a non-member sent or published it, or it was not validated because the shell is unconnected, busy or stopped.
    */
-  offer(update: Update, from: MemberId): Verdict {
+  dispatchGossip(update: Update, from: MemberId): Verdict {
     const gossip: Input = { type: 'gossip', update, from };
     this.#inputs.push(gossip);
-    const effects = this.#work(gossip);
+    const effects = this.#processInputs(gossip);
     if (effects === undefined) return 'ignore';
     const verdict = effects.find(({ type }) => type === 'reject' || type === 'ignore');
     return verdict === undefined ? 'accept' : (verdict.type as Verdict);
@@ -115,20 +115,20 @@ export class Shell {
   }
 
   /** Processes all queued inputs. Returns the effects of `awaited`, or undefined if it was not processed. */
-  #work(awaited?: Input): readonly Effect[] | undefined {
+  #processInputs(awaited?: Input): readonly Effect[] | undefined {
     const ports = this.#ports;
     if (ports === undefined || this.#isRunning || this.#isStopped) return undefined;
-    let found: readonly Effect[] | undefined;
+    let awaitedEffects: readonly Effect[] | undefined;
     let isRoutine = this.#inputs.length > 0;
     this.#isRunning = true;
     try {
       for (let next = this.#inputs.shift(); next !== undefined; next = this.#inputs.shift()) {
         const { effects } = step(this.state, next, this.#env);
-        isRoutine &&= isVoting(next) || isDistantNews(this.state, next, effects);
-        if (next === awaited) found = effects;
+        isRoutine &&= isVoteInput(next) || isStoreOnlyGossip(this.state, next, effects);
+        if (next === awaited) awaitedEffects = effects;
         for (const effect of effects) this.#run(effect, ports);
-        this.#inputs.unshift(...this.#answers.splice(0));
-        if (this.#isStopped) return found;
+        this.#inputs.unshift(...this.#writeResults.splice(0));
+        if (this.#isStopped) return awaitedEffects;
       }
       ports.idle(isRoutine);
     } catch (error) {
@@ -137,22 +137,27 @@ export class Shell {
     } finally {
       this.#isRunning = false;
     }
-    return found;
+    return awaitedEffects;
   }
 
   #run(effect: Effect, ports: ShellPorts): void {
     switch (effect.type) {
       case 'persist':
-        this.#answers.push(persist(effect, ports));
+        this.#writeResults.push(persist(effect, ports));
         return;
       case 'persistAcceptor':
         return this.#storeVote(effect.record, ports);
       case 'persistOffline':
-        this.#answers.push(answer('offlineStored', ports.persistOffline(effect.marks)));
+        this.#writeResults.push(
+          writeResultInput('offlineStored', ports.persistOffline(effect.marks)),
+        );
         return;
       case 'persistCheckpoint':
-        this.#answers.push(
-          answer('checkpointStored', ports.persistCheckpoint(effect.bytes, effect.update)),
+        this.#writeResults.push(
+          writeResultInput(
+            'checkpointStored',
+            ports.persistCheckpoint(effect.bytes, effect.update),
+          ),
         );
         return;
       case 'dropAcceptor':
@@ -168,7 +173,7 @@ export class Shell {
         return ports.peers(effect.stayConnectedTo);
       case 'reject':
       case 'ignore':
-        // `reject` and `ignore` need no action here. `offer` returns them to the transport as the verdict on a gossiped
+        // `reject` and `ignore` need no action here. `dispatchGossip` returns them to the transport as the verdict on a gossiped
         // update.
         return;
       case 'wake':
@@ -185,10 +190,10 @@ export class Shell {
    * arrived meanwhile are read first, and share the next write.
    */
   #storeVote(record: AcceptorRecord<Estate>, ports: ShellPorts): void {
-    const beforeMs = waitedMs();
+    const beforeMs = nonCpuTimeMs();
     const result = persistAcceptor(record, ports);
-    const tookMs = waitedMs() - beforeMs;
-    if (tookMs < slowWriteMs || record.owner === this.state.member) this.#answers.push(result);
+    const tookMs = nonCpuTimeMs() - beforeMs;
+    if (tookMs < slowWriteMs || record.owner === this.state.member) this.#writeResults.push(result);
     else setTimeout(() => this.dispatch(result), Math.min(tookMs / 10, maxReadPauseMs));
   }
 
@@ -200,20 +205,20 @@ export class Shell {
 }
 
 /** A clock that runs while this process does not compute. */
-function waitedMs(): number {
+function nonCpuTimeMs(): number {
   const { user, system } = process.cpuUsage();
   return performance.now() - (user + system) / 1000;
 }
 
 /** True for an owner's write to a register that this node guards, and for the storing of a vote. */
-function isVoting(input: Input): boolean {
+function isVoteInput(input: Input): boolean {
   if (input.type !== 'message') return input.type === 'acceptorPersisted';
   const { message, from } = input;
   return message.type === 'register' && message.ask.type === 'accept' && message.ask.owner === from;
 }
 
 /** True for gossip in a large cluster that this node only stores. Such gossip grows with the number of members. */
-function isDistantNews(state: NodeState, input: Input, effects: readonly Effect[]): boolean {
+function isStoreOnlyGossip(state: NodeState, input: Input, effects: readonly Effect[]): boolean {
   if (input.type !== 'gossip' || state.stayConnectedTo === undefined) return false;
   return effects.every(({ type }) => type === 'storeLater' || type === 'wake');
 }
@@ -233,6 +238,6 @@ function persistAcceptor(record: AcceptorRecord<Estate>, ports: ShellPorts): Inp
   return { type, owner, epoch: set.epoch };
 }
 
-function answer(type: 'offlineStored' | 'checkpointStored', stored: Result<void>): Input {
+function writeResultInput(type: 'offlineStored' | 'checkpointStored', stored: Result<void>): Input {
   return { type, ...(stored.ok ? {} : { failure: stored.error.message }) };
 }

@@ -15,7 +15,7 @@ import { signerOf, verify } from '../../identity/keys/index.ts';
 import { openState, type Store } from '../../store/index.ts';
 import { initCluster } from '../setup/initCluster.ts';
 import { CheckedVotes } from './checkedVotes.ts';
-import { openSet, storedGenesis } from './storedSet.ts';
+import { openReplicatedSet, storedGenesis } from './storedSet.ts';
 
 it('a set is loaded from its checkpoint and the later entries, compacted or not', () => {
   const stateDir = mkdtempSync(`${tmpdir()}/hedgerow-set-`);
@@ -30,7 +30,7 @@ it('a set is loaded from its checkpoint and the later entries, compacted or not'
   const genesis = storedGenesis(store.identity.genesis, network);
   const start = (on: Store) =>
     must(
-      openSet(
+      openReplicatedSet(
         { store: on, signer: signerOf(key), verify },
         genesis,
         new CheckedVotes(verify, on, silent),

@@ -19,7 +19,7 @@ import type { Signatures } from './recentSignatures.ts';
 export interface StoredSet {
   readonly replica: YjsReplica;
   /** Call it once an update is stored, to drop its bytes from memory. */
-  readonly shelve: (update: Uint8Array) => void;
+  readonly evictUpdate: (update: Uint8Array) => void;
   /**
    * Replaces the stored updates with the entries after the checkpoint. Every stored update must already be in the set.
    */
@@ -27,11 +27,11 @@ export interface StoredSet {
 }
 
 /** The size of a compacted update. It is small, because reading one entry means reading its whole update. */
-const storedBytes = 32_768;
-const readAtOnce = 32;
+const compactedUpdateBytes = 32_768;
+const readBatchSize = 32;
 
 /** Loads the replicated set from the store. */
-export function openSet(
+export function openReplicatedSet(
   { store, signer, verify }: Pick<State, 'store'> & Signatures,
   genesis: Genesis,
   votes: CheckedVotes,
@@ -41,7 +41,7 @@ export function openSet(
   const roots = genesisRecords(genesis);
   const ledger = createLedger({ network, roots, verify: votes.verify, trust: genesis });
   let hasFailed = false;
-  const readAgain = (number: number): Uint8Array => {
+  const reloadUpdate = (number: number): Uint8Array => {
     const update = store.readUpdate(number);
     if (update.ok && update.value !== undefined) return update.value;
     const problem = update.ok ? `update ${number} is missing` : update.error.message;
@@ -52,8 +52,15 @@ export function openSet(
     throw new Error(problem);
   };
   const { storeId } = store;
-  const replica = createYjsReplica({ network, signer, storeId, verify, ledger, readAgain });
-  const shelve = (update: Uint8Array): void => {
+  const replica = createYjsReplica({
+    network,
+    signer,
+    storeId,
+    verify,
+    ledger,
+    readAgain: reloadUpdate,
+  });
+  const evictUpdate = (update: Uint8Array): void => {
     const number = store.numberOf(update);
     if (number !== undefined) replica.shelve(update, number);
   };
@@ -62,7 +69,7 @@ export function openSet(
   const loaded = load(store, replica, log);
   if (!loaded.ok) return loaded;
   if (!checkpoint.value.isCompacted) compact(store, replica, log);
-  return ok({ replica, shelve, compact: () => compact(store, replica, log) });
+  return ok({ replica, evictUpdate, compact: () => compact(store, replica, log) });
 }
 
 /** Initializes the empty replicated set from the stored checkpoint, if there is one. */
@@ -80,11 +87,11 @@ function loadCheckpoint(
 
 /** Loads the updates in batches, and frees each batch before it reads the next. */
 function load(store: Store, replica: YjsReplica, log: Log): Result<unknown> {
-  let read = store.loadUpdates(0, readAtOnce);
+  let batch = store.loadUpdates(0, readBatchSize);
   function* updates(): Generator<Uint8Array> {
-    while (read.ok && read.value.length > 0) {
-      yield* read.value;
-      read = store.loadUpdates(store.numberOf(read.value.at(-1) as Uint8Array), readAtOnce);
+    while (batch.ok && batch.value.length > 0) {
+      yield* batch.value;
+      batch = store.loadUpdates(store.numberOf(batch.value.at(-1) as Uint8Array), readBatchSize);
     }
   }
   const { problems } = replica.load(updates(), {
@@ -96,7 +103,7 @@ function load(store: Store, replica: YjsReplica, log: Log): Result<unknown> {
   for (const problem of problems) {
     log.warn({ problem }, 'a stored update is unusable; other hosts will send it again');
   }
-  return read;
+  return batch;
 }
 
 /**
@@ -104,68 +111,68 @@ function load(store: Store, replica: YjsReplica, log: Log): Result<unknown> {
  * tries again.
  */
 function compact(store: Store, replica: YjsReplica, log: Log): void {
-  let whole: readonly Uint8Array[];
+  let snapshot: readonly Uint8Array[];
   try {
-    whole = [...replica.snapshot(storedBytes)];
-    must(store.compact(whole));
+    snapshot = [...replica.snapshot(compactedUpdateBytes)];
+    must(store.compact(snapshot));
   } catch (error) {
     return log.warn({ problem: (error as Error).message }, 'cannot compact the stored updates');
   }
-  for (const update of whole) replica.shelve(update, store.numberOf(update) as number, true);
+  for (const update of snapshot) replica.shelve(update, store.numberOf(update) as number, true);
 }
 
 // Other members' updates are stored in batches after this delay, which saves disk writes. Losing a batch in a crash
 // costs only one round of anti-entropy.
 
-const delayMs = 200;
+const flushDelayMs = 200;
 /** The queue is written immediately when it has this many updates. */
-const maxWaiting = 256;
+const maxQueuedUpdates = 256;
 
-export interface LateStore {
+export interface DeferredStore {
   storeLater(update: Uint8Array): void;
   /** Passes the queued updates to `write`, to store in its transaction. If that fails, they stay queued. */
-  storeWith(write: (waiting: readonly Uint8Array[]) => Result<void>): Result<void>;
+  storeWith(write: (queued: readonly Uint8Array[]) => Result<void>): Result<void>;
   /** Writes the queued updates. True if every update that was ever queued has been stored. */
   flush(): boolean;
 }
 
 /** Creates an empty queue of updates. Calls `onStored` for each update once it is stored. */
-export function createLateStore(
+export function createDeferredStore(
   store: Pick<Store, 'appendUpdates'>,
   log: Log,
   onStored: (update: Uint8Array) => void,
-): LateStore {
-  let waiting: Uint8Array[] = [];
+): DeferredStore {
+  let queued: Uint8Array[] = [];
   let timer: NodeJS.Timeout | undefined;
-  let isWhole = true;
+  let isLossless = true;
   function flush(): boolean {
     clearTimeout(timer);
     timer = undefined;
-    if (waiting.length === 0) return isWhole;
-    const stored = store.appendUpdates(waiting);
+    if (queued.length === 0) return isLossless;
+    const stored = store.appendUpdates(queued);
     if (!stored.ok)
       log.warn({ problem: stored.error.message }, 'cannot store updates from other hosts');
     // After a failure, keep the updates for the next write. Drop a full queue, or it would keep growing; anti-entropy
     // restores those updates after a restart.
-    if (!stored.ok && waiting.length < maxWaiting) return false;
-    isWhole &&= stored.ok;
-    if (stored.ok) waiting.forEach(onStored);
-    waiting = [];
-    return isWhole;
+    if (!stored.ok && queued.length < maxQueuedUpdates) return false;
+    isLossless &&= stored.ok;
+    if (stored.ok) queued.forEach(onStored);
+    queued = [];
+    return isLossless;
   }
   return {
     storeLater(update) {
-      waiting.push(update);
-      if (waiting.length >= maxWaiting) flush();
-      else timer ??= setTimeout(flush, delayMs);
+      queued.push(update);
+      if (queued.length >= maxQueuedUpdates) flush();
+      else timer ??= setTimeout(flush, flushDelayMs);
     },
     storeWith(write) {
-      const stored = write(waiting);
+      const stored = write(queued);
       if (stored.ok) {
         clearTimeout(timer);
         timer = undefined;
-        waiting.forEach(onStored);
-        waiting = [];
+        queued.forEach(onStored);
+        queued = [];
       }
       return stored;
     },

@@ -33,8 +33,12 @@ export interface Tasks {
     /** Releases a held address on an operator's confirmation. */
     release(address: string): void;
   };
-  /** Reports the status to plugins, listeners and the journal. `soon` waits briefly, to batch changes. */
-  readonly statusPublisher: Task & { now(): void; soon(): void; later(): void };
+  /** Reports the status to plugins, listeners and the journal. `publishSoon` waits briefly, to batch changes. */
+  readonly statusPublisher: Task & {
+    publishNow(): void;
+    publishSoon(): void;
+    publishLater(): void;
+  };
   /**
    * Writes the owner hints. Call `changed` when ownership or a node name changes, and `check` after each reducer step.
    */
@@ -90,9 +94,9 @@ export interface Tasks {
     /** Inspects this host's networks now, if the task is running. */
     check(): void;
   };
-  readonly announcing: Task & {
+  readonly announcer: Task & {
     /** Announces the feature level and the tunnel key, if a change of the replicated set has made them due. */
-    followLevels(): void;
+    announceLevels(): void;
     /**
      * Announces a new address of this host now. The kernel may already send the tunnel's packets from it, and other
      * members accept only announced senders.
@@ -108,7 +112,7 @@ export interface Tasks {
 
 /** The handlers for other members' requests that bypass the reducer. They take and return encoded bytes. */
 export interface RequestHandlers {
-  about(): Uint8Array;
+  nodeSummary(): Uint8Array;
   alarms(): Uint8Array;
   routes(): Uint8Array;
   health(): Promise<Uint8Array>;
@@ -116,5 +120,5 @@ export interface RequestHandlers {
   /** Inspects this host's containers at another member's request, and returns the encoded reply. */
   scan(): Promise<Uint8Array>;
   /** Handles this node's revocation, or an order that it must leave. */
-  obey(order: Uint8Array): void;
+  handleOrder(order: Uint8Array): void;
 }

@@ -91,14 +91,14 @@ export class TunnelTracker implements Tunnel {
       port,
       addresses: this.#addresses,
       encrypted,
-      inOtherMode: this.#inOtherMode(),
+      inOtherMode: this.#peersInOtherMode(),
       endpoints: endpoints.map((each) => ({ ...each, ...this.#handshakeWith(each.member) })),
       vpn,
       ...(warning && { warning }),
     };
   }
 
-  #inOtherMode(): readonly string[] {
+  #peersInOtherMode(): readonly string[] {
     const { members, admissions, registers } = this.#env.replica;
     return [...members.values()]
       .filter(({ tunnelKey }) => (tunnelKey === undefined) !== (this.key === undefined))

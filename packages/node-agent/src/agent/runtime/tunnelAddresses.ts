@@ -17,16 +17,16 @@ import { familyOf } from '../../support/addresses.ts';
 import { tunnelNetwork } from '../../support/holderNames.ts';
 import type { StoredNode } from './parts.ts';
 
-type RunDirNeeds = Pick<StoredNode, 'options' | 'bootId'>;
-type Needs = RunDirNeeds & Pick<StoredNode, 'shell'> & { readonly pools: readonly Pool[] };
+type RunDirDeps = Pick<StoredNode, 'options' | 'bootId'>;
+type Dependencies = RunDirDeps & Pick<StoredNode, 'shell'> & { readonly pools: readonly Pool[] };
 
-function allocatorContext({ options, bootId }: RunDirNeeds): AllocatorContext {
+function allocatorContext({ options, bootId }: RunDirDeps): AllocatorContext {
   const host = { ...nodeHost, bootId: () => bootId };
   const root = options.runDir ?? defaultRunDir;
   return { host, root, network: tunnelNetwork, isAdopting: false };
 }
 
-function claimed(node: RunDirNeeds): readonly Held[] {
+function tunnelClaims(node: RunDirDeps): readonly Held[] {
   const held = list(allocatorContext(node));
   return held.ok ? held.value : [];
 }
@@ -35,7 +35,7 @@ function claimed(node: RunDirNeeds): readonly Held[] {
  * Returns the pools from which the tunnel device may have an address. It omits pools whose blocks must become empty, as
  * when this node leaves.
  */
-function usablePools({ pools, options, shell: { state } }: Needs): readonly Pool[] {
+function usablePools({ pools, options, shell: { state } }: Dependencies): readonly Pool[] {
   // A leaving node keeps the tunnel's addresses while it has space in hold-down. It must wait for the hold-down to end,
   // which takes a hold-down probe from one of those addresses.
   const mustProbe = state.register.value.estate.holdings.some(({ use }) => use === 'resting');
@@ -46,7 +46,7 @@ function usablePools({ pools, options, shell: { state } }: Needs): readonly Pool
 }
 
 /** While this node drains, the number of addresses that are in use on it, including the tunnel's. Otherwise undefined. */
-export function usedInDrain({ state }: Needs['shell']): number | undefined {
+export function usedWhileDraining({ state }: Dependencies['shell']): number | undefined {
   if (!isDraining(state)) return undefined;
   return [...state.blocks.values()].reduce((sum, { used }) => sum + used, 0);
 }
@@ -56,7 +56,7 @@ export function usedInDrain({ state }: Needs['shell']): number | undefined {
  * space. A draining node allocates none, and keeps those that it has only until its last container has ended.
  */
 export async function tunnelAddresses(
-  node: Needs,
+  node: Dependencies,
 ): Promise<{ readonly addresses: readonly string[]; readonly isComplete: boolean }> {
   const { register, booted } = node.shell.state;
   const pools = usablePools(node);
@@ -66,11 +66,11 @@ export async function tunnelAddresses(
       ({ use, prefix }) =>
         use === 'committed' && contains(prefixOf(prefix), must(parseAddress(address))),
     );
-  const held = claimed(node);
+  const held = tunnelClaims(node);
   const addresses = held
     .filter((each) => isOwned(each) && pools.some(({ name }) => name === each.pool))
     .map(({ address }) => address);
-  const used = usedInDrain(node.shell);
+  const used = usedWhileDraining(node.shell);
   if (used !== undefined)
     return { addresses: used > held.length ? addresses : [], isComplete: true };
   const isServed = ({ prefix }: Pool): boolean =>
@@ -87,12 +87,12 @@ export async function tunnelAddresses(
 
 /** Releases the tunnel device's pool addresses, except `addressesToKeep`. Call it only after they were removed from the device. */
 export function releaseTunnelAddresses(
-  node: RunDirNeeds,
+  node: RunDirDeps,
   addressesToKeep: readonly string[] = [],
 ): void {
   const { host, root, network } = allocatorContext(node);
   const place = runPlace(root, node.bootId);
-  for (const { address, attachment } of claimed(node)) {
+  for (const { address, attachment } of tunnelClaims(node)) {
     if (place === undefined || addressesToKeep.includes(address)) continue;
     const name = { network, containerId: attachment.container, ifname: attachment.interface };
     // Skip the cooldown, because no container had the address, and a cooldown would delay `leave`.

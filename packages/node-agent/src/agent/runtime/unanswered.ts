@@ -5,9 +5,9 @@ import type { MemberId } from '@hedgerow/core/crypto';
 import { startAloneAdvice } from '@hedgerow/core/internal/diagnostics';
 import type { NameLogStatus } from '@hedgerow/core/internal/nameLog';
 import type { AgentOptions } from '../../contract/agent.ts';
-import { alarmFor, stepsFor } from './audience.ts';
+import { adviceTexts, rewordAlarm } from './audience.ts';
 
-interface Needs {
+interface Dependencies {
   readonly env: Env;
   readonly shell: { readonly state: NodeState };
   readonly options?: AgentOptions;
@@ -20,15 +20,15 @@ const outcomes = {
 } as const;
 
 /** The refusal of a call without an answer. With the code `unconfirmed`, its change may still take effect. */
-export function unanswered(
-  node: Needs,
+export function refuseUnanswered(
+  node: Dependencies,
   log: NameLogStatus | undefined,
   code: keyof typeof outcomes,
 ): Result<never> {
   const outcome = outcomes[code];
-  const ownCause = quarantineText(node) ?? copyText(node, log);
+  const ownCause = quarantineText(node) ?? unconfirmedCopyText(node, log);
   if (ownCause !== undefined) return refuse(code, `${ownCause}. ${outcome}`);
-  const { status } = stepsFor(node.options);
+  const { status } = adviceTexts(node.options);
   const text = {
     'not-ready': `This host reaches no quorum of the hosts that store the names of this pool. ${outcome} ${status} shows why.`,
     unconfirmed: `${outcome} Repeat the request; ${status} shows what this host waits for.`,
@@ -38,25 +38,28 @@ export function unanswered(
   return refuse(code, unreachable === '' ? text : `${text} Unreachable: ${unreachable}.`);
 }
 
-function quarantineText({ shell: { state }, options }: Needs): string | undefined {
+function quarantineText({ shell: { state }, options }: Dependencies): string | undefined {
   if (!state.isInDoubt) return undefined;
   // The original raises `seen-by-guardian`, and is not quarantined for it.
   const clone = alarmsOf(state).find(
     ({ code, cause }) => code === 'clone' && cause !== 'seen-by-guardian',
   );
   return clone === undefined
-    ? `This host is quarantined. The alarms in ${stepsFor(options).status} show why`
-    : `This host is quarantined: ${alarmFor(options, clone).message}`;
+    ? `This host is quarantined. The alarms in ${adviceTexts(options).status} show why`
+    : `This host is quarantined: ${rewordAlarm(options, clone).message}`;
 }
 
-function copyText(node: Needs, log: NameLogStatus | undefined): string | undefined {
+function unconfirmedCopyText(
+  node: Dependencies,
+  log: NameLogStatus | undefined,
+): string | undefined {
   const awaited = log?.unconfirmedBy.filter((member) => member !== node.shell.state.member) ?? [];
   if (awaited.length === 0) return undefined;
   return `The state directory was copied, moved or restored, so this host does not vote until other hosts confirm it. Start ${namesOf(node, awaited)} or repair the network. ${startAloneAdvice}`;
 }
 
 /** Lists each name once, because a replica that lost its volume has the name of its predecessor. */
-function namesOf({ env }: Needs, members: readonly MemberId[]): string {
+function namesOf({ env }: Dependencies, members: readonly MemberId[]): string {
   const names = members.map((member) => env.replica.members.get(member)?.name || member);
   return [...new Set(names)].join(', ');
 }

@@ -3,7 +3,7 @@ import { parseAddress, prefixOf } from '@hedgerow/core/address';
 import type { Fence } from '@hedgerow/core/internal/fence';
 import { parsePoolSpec } from '@hedgerow/core/pool';
 import { expect, test } from 'vitest';
-import { type Cause, causesAt, type PoolFacts, unavailableIn } from './unavailable.ts';
+import { type Cause, causesAt, type PoolFacts, unavailablePrefixes } from './unavailable.ts';
 
 const address = must(parseAddress('10.0.0.70'));
 const block = { prefix: '10.0.0.64/26', use: 'committed', isClosed: false } as const;
@@ -60,7 +60,7 @@ test.each<[string, string, Partial<PoolFacts>, Cause[]]>([
   'causesAt lists every reason not to allocate an address that %s',
   (_, settings, facts, expected) => {
     const pool = must(parsePoolSpec(`p=10.0.0.0/24,block=26${settings}`));
-    const unavailable = unavailableIn(pool, { ...nothing, ...facts });
+    const unavailable = unavailablePrefixes(pool, { ...nothing, ...facts });
     expect(causesAt(pool, unavailable, address).map(({ cause }) => cause)).toEqual(expected);
   },
 );

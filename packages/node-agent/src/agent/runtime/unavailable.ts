@@ -1,6 +1,6 @@
 /**
  * Why this node does not allocate an address. The pool file, the reducer's input and every view read the result of
- * `unavailableIn`. Allocations and cooldowns are not part of it: the run directory has those.
+ * `unavailablePrefixes`. Allocations and cooldowns are not part of it: the run directory has those.
  */
 import {
   type Address,
@@ -39,15 +39,18 @@ const categories = {
 export type Cause = keyof typeof categories;
 export type Category = (typeof categories)[Cause];
 
-type Detailed =
+type DetailedCause =
   | { readonly cause: 'subnet'; readonly role: ReservedReason }
   | { readonly cause: 'held'; readonly where: string }
   | { readonly cause: 'foreign'; readonly mac: string; readonly device: string };
 
-type PlainCause = Exclude<Cause, Detailed['cause']>;
+type PlainCause = Exclude<Cause, DetailedCause['cause']>;
 
 /** A prefix from which this node allocates nothing automatically, and why. */
-export type Unavailable = { readonly prefix: Prefix } & (Detailed | { readonly cause: PlainCause });
+export type UnavailablePrefix = { readonly prefix: Prefix } & (
+  | DetailedCause
+  | { readonly cause: PlainCause }
+);
 
 /**
  * The facts, besides a pool's settings, that decide which of its addresses are unavailable on one node. Addresses
@@ -71,18 +74,24 @@ export interface PoolFacts {
  * The unavailable prefixes of a pool. They may overlap, and the most specific cause comes first. Only `causesAt`
  * reports the cause `subnet`, because a pool can have a gateway in each of millions of blocks.
  */
-export function unavailableIn(pool: Pool, facts: PoolFacts): readonly Unavailable[] {
+export function unavailablePrefixes(pool: Pool, facts: PoolFacts): readonly UnavailablePrefix[] {
   const { self, zone, fence, holdings } = facts;
-  const { prefix: whole, excluded = [], ranges, statics = [] } = bookPool(pool);
+  const { prefix: poolPrefix, excluded = [], ranges, statics = [] } = bookPool(pool);
   const unlisted =
-    ranges === undefined ? [] : withoutSpans([spanOf(whole)], [...ranges, ...statics]);
+    ranges === undefined ? [] : withoutSpans([spanOf(poolPrefix)], [...ranges, ...statics]);
   const held = facts.held
     .filter(({ address }) => !awaitsImport(fence, self, address))
-    .map(({ address, where }): Unavailable => ({ prefix: single(address), cause: 'held', where }));
+    .map(
+      ({ address, where }): UnavailablePrefix => ({
+        prefix: single(address),
+        cause: 'held',
+        where,
+      }),
+    );
   const foreign = facts.foreign
     .filter(({ address }) => !isInMigration(fence, address))
     .map(
-      ({ address, mac, device }): Unavailable => ({
+      ({ address, mac, device }): UnavailablePrefix => ({
         prefix: single(address),
         cause: 'foreign',
         mac,
@@ -90,52 +99,52 @@ export function unavailableIn(pool: Pool, facts: PoolFacts): readonly Unavailabl
       }),
     );
   return [
-    ...because('pool-excluded', excluded),
-    ...because('outside-range', unlisted.flatMap(prefixesOf)),
+    ...withCause('pool-excluded', excluded),
+    ...withCause('outside-range', unlisted.flatMap(prefixesOf)),
     ...held,
     ...foreign,
-    ...because('host-or-router', facts.hostAndRouters.map(single)),
-    ...because('member-host', facts.memberHosts),
-    ...because('fenced', clipToPool(whole, fence?.fenced ?? [])),
-    ...because('closed', spaceOf(holdings.filter(({ isClosed }) => isClosed))),
-    ...because('outside-zone', servesZone(pool, zone) ? [] : spaceOf(holdings)),
-    ...because('disabled', pool.disabled ? [whole] : []),
-    ...because('hold-down', spaceOf(holdings.filter(({ use }) => use === 'resting'))),
-    ...because('static', statics.flatMap(prefixesOf)),
-  ].filter(({ prefix }) => overlaps(prefix, whole));
+    ...withCause('host-or-router', facts.hostAndRouters.map(single)),
+    ...withCause('member-host', facts.memberHosts),
+    ...withCause('fenced', clipToPool(poolPrefix, fence?.fenced ?? [])),
+    ...withCause('closed', mergedPrefixes(holdings.filter(({ isClosed }) => isClosed))),
+    ...withCause('outside-zone', servesZone(pool, zone) ? [] : mergedPrefixes(holdings)),
+    ...withCause('disabled', pool.disabled ? [poolPrefix] : []),
+    ...withCause('hold-down', mergedPrefixes(holdings.filter(({ use }) => use === 'resting'))),
+    ...withCause('static', statics.flatMap(prefixesOf)),
+  ].filter(({ prefix }) => overlaps(prefix, poolPrefix));
 }
 
-function because(cause: PlainCause, prefixes: readonly Prefix[]): readonly Unavailable[] {
+function withCause(cause: PlainCause, prefixes: readonly Prefix[]): readonly UnavailablePrefix[] {
   return prefixes.map((prefix) => ({ prefix, cause }));
 }
 
 /** The prefixes of these holdings, merged. */
-export function spaceOf(holdings: readonly Pick<Holding, 'prefix'>[]): readonly Prefix[] {
+export function mergedPrefixes(holdings: readonly Pick<Holding, 'prefix'>[]): readonly Prefix[] {
   return mergePrefixes(holdings.map(({ prefix }) => prefixOf(prefix)));
 }
 
 /** Every cause that applies to one address of the pool, the most specific first. */
 export function causesAt(
   pool: Pool,
-  unavailable: readonly Unavailable[],
+  unavailable: readonly UnavailablePrefix[],
   address: Address,
-): readonly Unavailable[] {
+): readonly UnavailablePrefix[] {
   const listed = unavailable.filter(({ prefix }) => contains(prefix, address));
-  const book = bookPool(pool);
-  const reason = reservedReason(book, blockOf(book, address), address);
+  const selectionPool = bookPool(pool);
+  const reason = reservedReason(selectionPool, blockOf(selectionPool, address), address);
   if (reason === undefined || reason === 'pool-excluded' || reason === 'outside-range')
     return listed;
   return [{ prefix: single(address), cause: 'subnet', role: reason }, ...listed];
 }
 
 /** Returns the category under which a pool's address totals count an unavailable prefix. */
-export function categoryOf({ cause }: Unavailable): Category {
+export function categoryOf({ cause }: UnavailablePrefix): Category {
   return categories[cause];
 }
 
 /** The prefixes that have one of these causes. */
-export function prefixesWith(
-  unavailable: readonly Unavailable[],
+export function prefixesWithCause(
+  unavailable: readonly UnavailablePrefix[],
   ...causes: readonly Cause[]
 ): readonly Prefix[] {
   return unavailable.filter(({ cause }) => causes.includes(cause)).map(({ prefix }) => prefix);
@@ -146,7 +155,9 @@ export function prefixesWith(
  * `hedgerow import` must be able to claim its address.
  */
 export function isInMigration(fence: Fence | undefined, address: Address): boolean {
-  return fence !== undefined && (isIn(fence.range, address) || isIn(fence.fenced, address));
+  return (
+    fence !== undefined && (anyContains(fence.range, address) || anyContains(fence.fenced, address))
+  );
 }
 
 /**
@@ -156,10 +167,10 @@ export function isInMigration(fence: Fence | undefined, address: Address): boole
 export function awaitsImport(fence: Fence | undefined, self: MemberId, address: Address): boolean {
   if (fence === undefined) return false;
   return stageOf(fence, self) === 'imported'
-    ? isIn(fence.fenced, address)
+    ? anyContains(fence.fenced, address)
     : isInMigration(fence, address);
 }
 
-function isIn(prefixes: readonly Prefix[], address: Address): boolean {
+function anyContains(prefixes: readonly Prefix[], address: Address): boolean {
   return prefixes.some((prefix) => contains(prefix, address));
 }

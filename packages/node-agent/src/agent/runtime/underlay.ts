@@ -36,13 +36,13 @@ import { ownAddresses, type Transport } from '../../transport/index.ts';
 import { DirectPaths } from './directPaths.ts';
 import type { StoredNode } from './parts.ts';
 
-interface Needs extends Pick<StoredNode, 'options' | 'log' | 'env' | 'state'> {
+interface Dependencies extends Pick<StoredNode, 'options' | 'log' | 'env' | 'state'> {
   /** The cluster id. */
   readonly network: string;
   readonly transport: Pick<Transport, 'remoteAddresses'>;
 }
 
-const note = 'paths to other hosts';
+const pathsNote = 'paths to other hosts';
 const hopsShape = z.array(z.object({ member: z.string(), address: z.string() })).default([]);
 const noteShape = z.object({
   hops: hopsShape,
@@ -58,29 +58,29 @@ const noteShape = z.object({
  * the desired state, and `store` afterwards.
  */
 export class Underlay {
-  readonly #needs: Needs;
+  readonly #deps: Dependencies;
   readonly #kernel: KernelAccess;
   readonly #hasTunnel: boolean;
   readonly #source: string | undefined;
   readonly #hops: NextHops;
-  readonly #direct: DirectPaths;
+  readonly #directPaths: DirectPaths;
   readonly #endpoints = new Map<MemberId, string>();
   #interfaces: HostInterfaces = { vpn: [], plain: [] };
   #vpn: readonly InterfaceAddress[];
   #family: 4 | 6 | undefined;
-  #stored: string;
+  #storedJson: string;
   #mustAdopt: boolean;
 
-  constructor(needs: Needs, kernel: KernelAccess = thisKernel) {
+  constructor(deps: Dependencies, kernel: KernelAccess = thisKernel) {
     this.#kernel = kernel;
-    this.#needs = needs;
-    this.#hasTunnel = routeModeOf(needs.options).hasTunnel;
-    this.#source = configuredSource(needs.options);
-    const found = needs.state.store.note(note);
+    this.#deps = deps;
+    this.#hasTunnel = routeModeOf(deps.options).hasTunnel;
+    this.#source = configuredSource(deps.options);
+    const found = deps.state.store.note(pathsNote);
     const text = found.ok ? found.value : undefined;
     const { hops, direct, family, vpn } = noteShape.parse(JSON.parse(text ?? '{}'));
-    this.#stored = JSON.stringify({ hops, direct, family, vpn });
-    this.#direct = new DirectPaths(direct);
+    this.#storedJson = JSON.stringify({ hops, direct, family, vpn });
+    this.#directPaths = new DirectPaths(direct);
     this.#family = family;
     this.#mustAdopt = this.#hasTunnel && text === undefined;
     this.#hops = createNextHops(this.#hasTunnel ? 'routed' : 'on-link');
@@ -96,23 +96,24 @@ export class Underlay {
     networks: readonly HostNetwork[],
     hostAddresses: readonly string[],
   ): Promise<Pick<KernelInputs, 'hopTo' | 'vpn' | 'tunnelFamily'>> {
-    const { env, transport } = this.#needs;
+    const { env, transport } = this.#deps;
     if (this.#mustAdopt) await this.#adoptFromKernel();
     this.#interfaces = await hostInterfaces(this.#kernel.readIp);
     const isInVpn = await vpnDestinations(this.#kernel.readIp, this.#interfaces, this.#vpn);
     this.#hops.keep(env.replica.members);
     this.#endpoints.clear();
-    const working = this.#hops.remembered().map(({ address }) => address);
-    if (this.#hasTunnel) this.#vpn = vpnInUse(this.#interfaces, this.#vpn, this.#source, working);
-    this.#direct.update(this.#hasConfiguredVpn() ? [] : this.#hops.remembered(), isInVpn);
+    const workingAddresses = this.#hops.remembered().map(({ address }) => address);
+    if (this.#hasTunnel)
+      this.#vpn = vpnInUse(this.#interfaces, this.#vpn, this.#source, workingAddresses);
+    this.#directPaths.update(this.#hasConfiguredVpn() ? [] : this.#hops.remembered(), isInVpn);
     this.#family = this.#stickyFamily(hostAddresses);
-    const here = { own: ownAddresses(), connected: transport.remoteAddresses(), networks };
+    const localContext = { own: ownAddresses(), connected: transport.remoteAddresses(), networks };
     return {
       vpn: this.#vpn,
       tunnelFamily: this.#family,
       hopTo: (member, announced) => {
         const candidates = this.#avoidVpn(member, this.#candidates(member, announced), isInVpn);
-        const hop = this.#hops.choose(member, candidates, here);
+        const hop = this.#hops.choose(member, candidates, localContext);
         if (hop !== undefined) this.#endpoints.set(member, hop);
         return hop;
       },
@@ -123,14 +124,15 @@ export class Underlay {
   store(): boolean {
     const text = JSON.stringify({
       hops: this.#hops.remembered(),
-      direct: this.#direct.all(),
+      direct: this.#directPaths.all(),
       family: this.#family,
       vpn: this.#vpn,
     });
-    if (text === this.#stored) return false;
-    this.#stored = text;
-    const written = this.#needs.state.store.putNotes({ [note]: text });
-    if (!written.ok) this.#needs.log.warn({}, `cannot store the ${note}: ${written.error.message}`);
+    if (text === this.#storedJson) return false;
+    this.#storedJson = text;
+    const written = this.#deps.state.store.putNotes({ [pathsNote]: text });
+    if (!written.ok)
+      this.#deps.log.warn({}, `cannot store the ${pathsNote}: ${written.error.message}`);
     return true;
   }
 
@@ -141,7 +143,7 @@ export class Underlay {
 
   /** Returns the members' tunnel endpoints and the VPN interfaces, as of the latest desired state. */
   status(): Pick<TunnelStatus, 'endpoints' | 'vpn'> {
-    const connected = this.#needs.transport.remoteAddresses();
+    const connected = this.#deps.transport.remoteAddresses();
     return {
       endpoints: [...this.#endpoints].map(([member, address]) => ({
         member,
@@ -162,14 +164,14 @@ export class Underlay {
    * it. The tunnel must not follow them if that VPN was configured, or used from the start.
    */
   #candidates(member: MemberId, announced: readonly string[]): readonly string[] {
-    const body = this.#needs.env.replica.members.get(member);
+    const body = this.#deps.env.replica.members.get(member);
     if (!this.#hasTunnel || body === undefined) return announced;
     const advertised = preferAdvertised(announced, body);
     if (this.#source !== undefined) return preferVpn(advertised, this.#vpn);
     const inUse = advertised.filter(
       (address) =>
         address === this.#hops.last(member, familyOf(address)) &&
-        this.#direct.of(member, address) === undefined &&
+        this.#directPaths.directHop(member, address) === undefined &&
         this.#vpn.some((each) => isInside(each, address)),
     );
     return inUse.length > 0 ? inUse : advertised;
@@ -181,7 +183,9 @@ export class Underlay {
     candidates: readonly string[],
     isInVpn: (address: string) => boolean,
   ): readonly string[] {
-    const direct = candidates.find((address) => address === this.#direct.of(member, address));
+    const direct = candidates.find(
+      (address) => address === this.#directPaths.directHop(member, address),
+    );
     if (direct === undefined) return candidates;
     const last = this.#hops.last(member, familyOf(direct));
     if (last !== undefined && isInVpn(last)) this.#hops.remember(member, direct);
@@ -194,7 +198,7 @@ export class Underlay {
 
   /** Returns the family in which the tunnel first worked. A configured address discards it. */
   #stickyFamily(hostAddresses: readonly string[]): 4 | 6 | undefined {
-    const { options, env, state } = this.#needs;
+    const { options, env, state } = this.#deps;
     if (!this.#hasTunnel || configuredEndpoints(options).length > 0) return undefined;
     if (this.#family !== undefined) return this.#family;
     const peers = [...env.replica.members]
@@ -205,7 +209,7 @@ export class Underlay {
 
   /** Reads the members' endpoints from the existing tunnel device, because releases up to 0.2.1 did not store them. */
   async #adoptFromKernel(): Promise<void> {
-    const { network, env } = this.#needs;
+    const { network, env } = this.#deps;
     this.#mustAdopt = false;
     const found = await endpointsInKernel(this.#kernel, network, [...env.replica.members.keys()]);
     for (const [member, address] of found) this.#hops.remember(member, address);

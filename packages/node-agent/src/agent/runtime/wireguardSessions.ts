@@ -12,11 +12,11 @@ import {
 } from '../../host/network/tunnel/wireguardPeers.ts';
 
 /** WireGuard uses a session for at most this long. With keepalives, it renews a working one earlier. */
-const sessionMs = 180_000;
+const maxSessionMs = 180_000;
 /** A running host without a session starts a handshake within this time, because its keepalive is due every 25 s. */
-const handshakeMs = 30_000;
+const handshakeTimeoutMs = 30_000;
 /** After a host has let the wait for a handshake pass, further batches of a probe do not wait for this long. */
-const silenceMs = 300_000;
+const silentHostSkipMs = 300_000;
 const pollMs = 1_000;
 
 interface Settings {
@@ -27,10 +27,10 @@ interface Settings {
 }
 
 /** Whether this host is a copy of another, and so has the same WireGuard key. */
-type CopyState = 'proven' | 'possible';
+type CloneEvidence = 'proven' | 'possible';
 
 /** Returns undefined for a node that is no copy. Until the reducer has started, any node may be one. */
-export function copyStateOf(state: NodeState): CopyState | undefined {
+export function cloneEvidenceOf(state: NodeState): CloneEvidence | undefined {
   if (isClone(state)) return 'proven';
   const hasStarted = state.bootNonce !== '';
   return !hasStarted || (isUnconfirmedCopy(state) && !state.booted) ? 'possible' : undefined;
@@ -47,8 +47,8 @@ export class WireguardSessions {
   /** The last working endpoint of each key, including those of removed members. */
   readonly #endpoints = new Map<string, string>();
   readonly #silentAtMs = new Map<string, number>();
-  #live: ReadonlySet<string> = new Set();
-  #written: readonly WireguardPeer[] = [];
+  #liveKeys: ReadonlySet<string> = new Set();
+  #writtenPeers: readonly WireguardPeer[] = [];
   /** True if the device had peers when the agent started. */
   #wasInUse: boolean | undefined;
 
@@ -63,27 +63,27 @@ export class WireguardSessions {
    * Reads the sessions for the desired state. A missing device has none. A copy's handshakes would take the original's
    * traffic. So a suspected copy adds no first peer, but keeps those that running containers may use.
    */
-  async inputs(copy?: CopyState): Promise<NonNullable<KernelInputs['sessions']>> {
+  async inputs(copy?: CloneEvidence): Promise<NonNullable<KernelInputs['sessions']>> {
     const peers = await this.#read().catch(() => []);
     this.#wasInUse ??= peers.length > 0;
-    const expired = peers.filter((peer) => peer.handshakeMs > 0 && !this.#live.has(peer.key));
+    const expired = peers.filter((peer) => peer.handshakeMs > 0 && !this.#liveKeys.has(peer.key));
     return {
       key: this.key,
       endpoints: this.#endpoints,
       expired: expired.map(({ key }) => key),
-      written: this.#written,
+      written: this.#writtenPeers,
       isSilenced: copy === 'proven' || (copy === 'possible' && !this.#wasInUse),
     };
   }
 
   /** Records the peers that the device now has, so that the next round notices a peer that has moved. */
   record(peers: readonly WireguardPeer[]): void {
-    this.#written = peers;
+    this.#writtenPeers = peers;
   }
 
   /** True if this key had a session when the device was last read. */
   has(key: string): boolean {
-    return this.#live.has(key);
+    return this.#liveKeys.has(key);
   }
 
   /**
@@ -108,7 +108,7 @@ export class WireguardSessions {
   async awaitHandshakes(keys: readonly string[], signal: AbortSignal): Promise<void> {
     const beganMs = performance.now();
     const isKnownSilent = (key: string): boolean =>
-      beganMs - (this.#silentAtMs.get(key) ?? -Infinity) < silenceMs;
+      beganMs - (this.#silentAtMs.get(key) ?? -Infinity) < silentHostSkipMs;
     for (;;) {
       const peers = await this.#read();
       if (!keys.every((key) => peers.some((peer) => peer.key === key)))
@@ -125,17 +125,17 @@ export class WireguardSessions {
 
   /** A host whose endpoint is unknown must start the handshake. It may first use up a session from before this start. */
   #deadlineMs(key: string, beganMs: number): number {
-    if (this.#endpoints.has(key)) return beganMs + handshakeMs;
-    return Math.max(beganMs, this.#startedMs + sessionMs) + handshakeMs;
+    if (this.#endpoints.has(key)) return beganMs + handshakeTimeoutMs;
+    return Math.max(beganMs, this.#startedMs + maxSessionMs) + handshakeTimeoutMs;
   }
 
   async #read(): Promise<readonly ListedPeer[]> {
     const { peers } = await readWireguard(this.#kernel, this.#device);
     // A handshake seems to lie in the future if this host's clock was set back.
     const live = peers.filter(
-      (peer) => peer.handshakeMs > 0 && Math.abs(Date.now() - peer.handshakeMs) < sessionMs,
+      (peer) => peer.handshakeMs > 0 && Math.abs(Date.now() - peer.handshakeMs) < maxSessionMs,
     );
-    this.#live = new Set(live.map(({ key }) => key));
+    this.#liveKeys = new Set(live.map(({ key }) => key));
     for (const { key, endpoint } of live) {
       if (endpoint !== undefined) this.#endpoints.set(key, endpoint);
       this.#silentAtMs.delete(key);

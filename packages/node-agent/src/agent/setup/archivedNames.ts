@@ -19,10 +19,10 @@ export interface Archive {
   readonly names: readonly NameBinding[];
 }
 
-const pathIn = (stateDir: string): string => join(stateDir, 'archived-names.json');
+const archivePath = (stateDir: string): string => join(stateDir, 'archived-names.json');
 
 /** Adds the names of the state directory's member to the file. It is safe to repeat. Codes: `state-...`, `storage...`. */
-export async function keepNames(stateDir: string): Promise<Result<void>> {
+export async function archiveNames(stateDir: string): Promise<Result<void>> {
   const earlier = readArchives(stateDir);
   if (!earlier.ok) return earlier;
   const state = openState(stateDir);
@@ -33,8 +33,8 @@ export async function keepNames(stateDir: string): Promise<Result<void>> {
   const { head, generations } = loaded.value;
   const table = generations.get(head.generation);
   // The last confirmed change may be stored only as this member's vote.
-  const { rows: voted, ...at } = head.accepted?.entry ?? { ...head.at, rows: [] };
-  for (const row of voted) table?.put(row);
+  const { rows: acceptedRows, ...at } = head.accepted?.entry ?? { ...head.at, rows: [] };
+  for (const row of acceptedRows) table?.put(row);
   const names = table?.rows().filter((row) => row.kind === 'bound') ?? [];
   const others = earlier.value.filter(({ member }) => member !== key.member);
   return writeArchives(stateDir, [...others, { member: key.member, at, names }]);
@@ -42,7 +42,7 @@ export async function keepNames(stateDir: string): Promise<Result<void>> {
 
 /** Reads the file. Code: `state-io`. */
 export function readArchives(stateDir: string): Result<readonly Archive[]> {
-  const path = pathIn(stateDir);
+  const path = archivePath(stateDir);
   if (!existsSync(path)) return ok([]);
   const text = z.string();
   const archive = z.object({
@@ -62,7 +62,7 @@ export function readArchives(stateDir: string): Result<readonly Archive[]> {
 
 /** Replaces the file, or removes it if no name is left. Code: `storage`. */
 export function writeArchives(stateDir: string, archives: readonly Archive[]): Result<void> {
-  const path = pathIn(stateDir);
+  const path = archivePath(stateDir);
   const nonEmpty = archives.filter(({ names }) => names.length > 0);
   try {
     if (nonEmpty.length > 0) writeDurably(path, JSON.stringify(nonEmpty), 0o600);

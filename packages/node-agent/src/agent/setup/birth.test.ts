@@ -9,11 +9,11 @@ import { openState, prepareKey } from '../../store/index.ts';
 import { storedGenesis } from '../runtime/storedSet.ts';
 import { readExistingMember } from './born.ts';
 import {
-  foundAside,
   foundingPath,
   type InitOptions,
   initCluster,
-  settleFounding,
+  initStagedCluster,
+  resolveStagedCluster,
 } from './initCluster.ts';
 import { type JoinOptions, joinCluster } from './joinCluster.ts';
 
@@ -131,27 +131,27 @@ it('joinCluster refuses a call without a token', async () => {
 describe('a cluster that is founded provisionally', () => {
   it("becomes the node's cluster only when its cluster id is the chosen one", () => {
     const stateDir = join(home, 'a');
-    const first = must(foundAside({ stateDir, cluster: 'demo', pools }));
-    const founded = must(foundAside({ stateDir, cluster: 'demo', pools }));
+    const first = must(initStagedCluster({ stateDir, cluster: 'demo', pools }));
+    const founded = must(initStagedCluster({ stateDir, cluster: 'demo', pools }));
     expect(founded.network).not.toBe(first.network);
     expect(must(readExistingMember(stateDir))).toBeUndefined();
     const { member, network } = founded;
-    expect(must(settleFounding(stateDir, network))).toEqual({ member, network });
+    expect(must(resolveStagedCluster(stateDir, network))).toEqual({ member, network });
     expect(must(readExistingMember(stateDir))).toEqual({ member, network });
     expect(existsSync(foundingPath(stateDir))).toBe(false);
-    expect(must(settleFounding(stateDir, network))).toBeUndefined();
+    expect(must(resolveStagedCluster(stateDir, network))).toBeUndefined();
   });
 
   it('is deleted when another cluster is chosen, but not while its store is open', () => {
     const stateDir = join(home, 'a');
-    const { network } = must(foundAside({ stateDir, cluster: 'demo', pools }));
+    const { network } = must(initStagedCluster({ stateDir, cluster: 'demo', pools }));
     const looking = must(openState(foundingPath(stateDir)));
-    expect(settleFounding(stateDir, 'sha256:other')).toMatchObject({
+    expect(resolveStagedCluster(stateDir, 'sha256:other')).toMatchObject({
       error: { code: 'storage-busy' },
     });
     looking.store.close();
     expect(existsSync(foundingPath(stateDir))).toBe(true);
-    expect(must(settleFounding(stateDir, `${network}0`))).toBeUndefined();
+    expect(must(resolveStagedCluster(stateDir, `${network}0`))).toBeUndefined();
     expect(existsSync(foundingPath(stateDir))).toBe(false);
   });
 });

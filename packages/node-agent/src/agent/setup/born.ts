@@ -29,7 +29,7 @@ export interface Born {
 }
 
 /** The data about its cluster with which a new member is created. */
-interface Birthright {
+interface NewMemberData {
   readonly genesis: Genesis;
   readonly psk: Uint8Array;
   /** The multiaddrs at which the new member can dial existing members. */
@@ -42,7 +42,7 @@ interface Birthright {
 export function createMember(
   stateDir: string,
   key: AgentKey,
-  { genesis, psk, dial, proof }: Birthright,
+  { genesis, psk, dial, proof }: NewMemberData,
 ): Result<Born> {
   const { member } = key;
   const network = networkIdOf(genesis);

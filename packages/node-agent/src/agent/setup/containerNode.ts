@@ -6,22 +6,22 @@ import { ok, type Result } from '@hedgerow/core';
 import type { AgentOptions } from '../../contract/agent.ts';
 import type { Log } from '../../contract/log.ts';
 import { openState } from '../../store/index.ts';
-import { openLoss } from './openLoss.ts';
+import { openLossHandler } from './openLoss.ts';
 import { dropMachineId } from './start.ts';
 
-type Places = Pick<AgentOptions, 'stateDir' | 'runDir' | 'bootId'>;
+type NodePaths = Pick<AgentOptions, 'stateDir' | 'runDir' | 'bootId'>;
 
 /**
  * Lets the next start take any machine id, and accepts the loss of the run directory. The loss stands, with its alarm, while a
- * container has one of its addresses or cannot be inspected. Codes: those of `openLoss`.
+ * container has one of its addresses or cannot be inspected. Codes: those of `openLossHandler`.
  */
-export async function acceptRestart(places: Places, log: Log): Promise<Result<void>> {
-  const state = openState(places.stateDir);
+export async function acceptRestart(paths: NodePaths, log: Log): Promise<Result<void>> {
+  const state = openState(paths.stateDir);
   if (!state.ok) return state;
   const dropped = dropMachineId(state.value.store);
   state.value.store.close();
   if (!dropped.ok) return dropped;
-  const opened = openLoss(places);
+  const opened = openLossHandler(paths);
   if (!opened.ok) return opened;
   const accepted = await opened.value.loss.accept().finally(opened.value.close);
   if (!accepted.ok) log.warn({ code: accepted.error.code }, accepted.error.message);

@@ -83,11 +83,11 @@ export function initWithKey(options: InitOptions, authorityKey?: AgentKey): Resu
   const checked = checkOptions(options, optionKinds);
   if (!checked.ok) return checked;
   const { stateDir, cluster, founders = [], authorities = [] } = options;
-  const absolute = checkAbsolute('stateDir', stateDir);
-  if (!absolute.ok) return absolute;
-  const read = readPools(options.pools);
-  if (!read.ok) return read;
-  const pools = read.value;
+  const pathCheck = checkAbsolute('stateDir', stateDir);
+  if (!pathCheck.ok) return pathCheck;
+  const parsed = readPools(options.pools);
+  if (!parsed.ok) return parsed;
+  const pools = parsed.value;
   if (options.isMigrating && pools.some((pool) => pool.durable)) return refuseFence();
   const unused = checkUnused(stateDir);
   if (!unused.ok) return unused;
@@ -95,10 +95,10 @@ export function initWithKey(options: InitOptions, authorityKey?: AgentKey): Resu
   if (!key.ok) return key;
   const { member } = key.value;
   const path = options.authorityKey ?? authorityKeyPath(stateDir);
-  const former =
+  const existingKey =
     authorityKey === undefined ? loadAuthorityKey(path, options.passphrase) : ok(authorityKey);
-  if (!former.ok && former.error.code !== 'key-missing') return former;
-  const authority = former.ok ? former.value : createKey();
+  if (!existingKey.ok && existingKey.error.code !== 'key-missing') return existingKey;
+  const authority = existingKey.ok ? existingKey.value : createKey();
   const genesis = checkGenesis({
     cluster,
     nonce: randomBytes(16).toString('hex'),
@@ -107,7 +107,7 @@ export function initWithKey(options: InitOptions, authorityKey?: AgentKey): Resu
     authorities: [...new Set([authority.member, ...authorities])].sort(),
   });
   if (!genesis.ok) return genesis;
-  const keySaved = former.ok ? ok(undefined) : keep(stateDir, path, authority);
+  const keySaved = existingKey.ok ? ok(undefined) : saveAuthorityKey(stateDir, path, authority);
   if (!keySaved.ok) return keySaved;
   const psk = new Uint8Array(randomBytes(32));
   const proof =
@@ -119,17 +119,17 @@ export function initWithKey(options: InitOptions, authorityKey?: AgentKey): Resu
     proof,
   });
   if (created.ok) return ok({ ...created.value, authorityKey: path });
-  if (!former.ok) removeDurably(path);
+  if (!existingKey.ok) removeDurably(path);
   return created;
 }
 
 function readPools(pools: InitOptions['pools']): Result<readonly Pool[]> {
-  const read = parseNewPools(pools);
-  return read.ok ? checkPools(read.value) : read;
+  const parsed = parseNewPools(pools);
+  return parsed.ok ? checkPools(parsed.value) : parsed;
 }
 
 /** Writes the authority key. Do this before creating the cluster, which could never revoke a member without it. */
-function keep(stateDir: string, path: string, authority: AgentKey): Result<void> {
+function saveAuthorityKey(stateDir: string, path: string, authority: AgentKey): Result<void> {
   const prepared = prepareStateDirectory(stateDir);
   return prepared.ok ? writeKey(path, authority) : prepared;
 }
@@ -169,31 +169,34 @@ export function foundingPath(stateDir: string): string {
 }
 
 /** Founds an inactive cluster in `foundingPath`, replacing any earlier attempt. Codes: those of `initCluster`. */
-export function foundAside(options: InitOptions): Result<Founded> {
+export function initStagedCluster(options: InitOptions): Result<Founded> {
   const { stateDir } = options;
   const prepared = prepareStateDirectory(stateDir);
   if (!prepared.ok) return prepared;
   const unused = checkUnused(stateDir);
   if (!unused.ok) return unused;
-  const aside = foundingPath(stateDir);
-  removeDurably(aside, { recursive: true });
-  return initCluster({ ...options, stateDir: aside });
+  const stagingDir = foundingPath(stateDir);
+  removeDurably(stagingDir, { recursive: true });
+  return initCluster({ ...options, stateDir: stagingDir });
 }
 
 /**
  * Call it with the id of the cluster that all machines join. If that is the inactive cluster founded here, activates it
  * and returns its first member. Otherwise deletes the inactive cluster and returns undefined.
  */
-export function settleFounding(stateDir: string, network: NetworkId): Result<Born | undefined> {
-  const aside = foundingPath(stateDir);
-  if (!existsSync(aside)) return ok(undefined);
-  const founded = readExistingMember(aside);
+export function resolveStagedCluster(
+  stateDir: string,
+  network: NetworkId,
+): Result<Born | undefined> {
+  const stagingDir = foundingPath(stateDir);
+  if (!existsSync(stagingDir)) return ok(undefined);
+  const founded = readExistingMember(stagingDir);
   // Another process may have the inactive state open. Delete nothing, because it may be the chosen cluster.
   if (!founded.ok) return founded;
-  const isTheOne = founded.value?.network === network;
-  const moved = isTheOne ? moveState(aside, stateDir) : ok(undefined);
-  const here = readExistingMember(stateDir);
-  if (!moved.ok && !(here.ok && here.value !== undefined)) return moved;
-  removeDurably(aside, { recursive: true });
-  return isTheOne ? here : ok(undefined);
+  const isChosenCluster = founded.value?.network === network;
+  const moved = isChosenCluster ? moveState(stagingDir, stateDir) : ok(undefined);
+  const activeMember = readExistingMember(stateDir);
+  if (!moved.ok && !(activeMember.ok && activeMember.value !== undefined)) return moved;
+  removeDurably(stagingDir, { recursive: true });
+  return isChosenCluster ? activeMember : ok(undefined);
 }

@@ -18,23 +18,23 @@ import { nodeFiles, readBootId } from '../../rundir/index.ts';
 import { checkUnused, damagedState, moveState, openState, setAside } from '../../store/index.ts';
 import { removeDurably } from '../../support/disk.ts';
 import { listed } from '../../support/text.ts';
-import { endOf, type MemberEnd } from '../runtime/memberEnd.ts';
+import { type MemberEnd, readMemberEnd } from '../runtime/memberEnd.ts';
 import { type Born, readExistingMember } from './born.ts';
 import { type JoinOptions, joinCluster } from './joinCluster.ts';
 
 /** How a member ended. A `damaged` member has an unusable database, although the cluster may still count it. */
-type End = MemberEnd | 'damaged';
+type EndReason = MemberEnd | 'damaged';
 
-/** What `memberIn` needs. */
-interface PlaceOptions extends RunPlaceOptions {
+/** What `findStoredMember` needs. */
+interface MemberLookupOptions extends RunDirOptions {
   /** The absolute path of the state directory. */
   readonly stateDir: string;
   /** A member is replaced only if it ended in one of these ways. */
-  readonly ends: readonly End[];
+  readonly replaceableEnds: readonly EndReason[];
 }
 
 /** The member of a state directory. `end` is set if its membership has ended. */
-interface Ended extends Born {
+interface StoredMember extends Born {
   readonly end?: MemberEnd;
 }
 
@@ -42,34 +42,36 @@ interface Ended extends Born {
 const maxNamedContainers = 8;
 
 /**
- * Returns the member that the state directory belongs to. Returns undefined if there is none, or if `joinAnew` may
+ * Returns the member that the state directory belongs to. Returns undefined if there is none, or if `joinAsNewMember` may
  * replace that member. Codes: those of `openState`, and `in-use` if containers still have addresses of a member that
  * could otherwise be replaced.
  */
-export function memberIn(options: PlaceOptions): Result<Ended | undefined> {
-  const { stateDir, ends } = options;
+export function findStoredMember(options: MemberLookupOptions): Result<StoredMember | undefined> {
+  const { stateDir, replaceableEnds } = options;
   const finished = finishReplacing(stateDir);
   if (!finished.ok) return finished;
   if (checkUnused(stateDir).ok) return ok(undefined);
   const state = openState(stateDir);
   if (!state.ok) {
-    const isDamaged = ends.includes('damaged') && damagedState(stateDir) !== undefined;
+    const isDamaged = replaceableEnds.includes('damaged') && damagedState(stateDir) !== undefined;
     return isDamaged ? checkNotInUse(options, 'damaged') : state;
   }
   const { key, store } = state.value;
   const { member } = key;
   const { network } = store.identity;
-  const end = endOf(state.value);
+  const end = readMemberEnd(state.value);
   store.close();
   if (!end.ok) return end;
   if (end.value === undefined) return ok({ member, network });
-  if (!ends.includes(end.value)) return ok({ member, network, end: end.value });
+  if (!replaceableEnds.includes(end.value)) return ok({ member, network, end: end.value });
   return checkNotInUse(options, end.value);
 }
 
-function checkNotInUse(options: PlaceOptions, end: End): Result<undefined> {
-  const living = livingHere(options);
-  return living.length > 0 ? refuse('in-use', inUseText(end, living)) : ok(undefined);
+function checkNotInUse(options: MemberLookupOptions, end: EndReason): Result<undefined> {
+  const liveContainers = liveContainerNames(options);
+  return liveContainers.length > 0
+    ? refuse('in-use', inUseText(end, liveContainers))
+    : ok(undefined);
 }
 
 /**
@@ -77,65 +79,67 @@ function checkNotInUse(options: PlaceOptions, end: End): Result<undefined> {
  * refusal changes nothing. The old state then moves to `former`, replacing what was there; a damaged state gets a
  * folder of its own. Codes: those of `joinCluster`.
  */
-export async function joinAnew(options: JoinOptions): Promise<Result<Born>> {
+export async function joinAsNewMember(options: JoinOptions): Promise<Result<Born>> {
   const { stateDir, token } = options;
   if (checkUnused(stateDir).ok) return joinCluster(options);
-  const aside = asideIn(stateDir);
-  const before = existsSync(aside) ? readExistingMember(aside) : ok(undefined);
-  if (!before.ok) return before;
-  const read = decodeToken(token);
-  if (!read.ok) return read;
+  const stagingDir = stagingPath(stateDir);
+  const stagedMember = existsSync(stagingDir) ? readExistingMember(stagingDir) : ok(undefined);
+  if (!stagedMember.ok) return stagedMember;
+  const decoded = decodeToken(token);
+  if (!decoded.ok) return decoded;
   // An earlier attempt may have been admitted, and killed before it moved its state into place.
-  const isReady = before.value?.network === read.value.invitation.network;
-  if (before.value !== undefined && !isReady) removeDurably(aside, { recursive: true });
-  const newMember = isReady ? ok(before.value) : await joinCluster({ ...options, stateDir: aside });
+  const isReady = stagedMember.value?.network === decoded.value.invitation.network;
+  if (stagedMember.value !== undefined && !isReady) removeDurably(stagingDir, { recursive: true });
+  const newMember = isReady
+    ? ok(stagedMember.value)
+    : await joinCluster({ ...options, stateDir: stagingDir });
   if (!newMember.ok) return newMember;
-  const made = archive(stateDir);
-  const moved = made.ok ? finishReplacing(stateDir) : made;
+  const archived = archiveMember(stateDir);
+  const moved = archived.ok ? finishReplacing(stateDir) : archived;
   return moved.ok ? newMember : moved;
 }
 
 /** The folder that keeps the state of a replaced member. */
-export function formerPath(stateDir: string): string {
+export function formerStatePath(stateDir: string): string {
   return join(stateDir, 'former');
 }
 
 /** Moves an ended or damaged member out of the state directory. Codes: those of `moveState`. */
-export function archive(stateDir: string): Result<void> {
+export function archiveMember(stateDir: string): Result<void> {
   const damaged = damagedState(stateDir);
   if (damaged !== undefined) return setAside(stateDir, damaged);
-  const former = formerPath(stateDir);
+  const former = formerStatePath(stateDir);
   removeDurably(former, { recursive: true });
   return moveState(stateDir, former);
 }
 
-function asideIn(stateDir: string): string {
+function stagingPath(stateDir: string): string {
   return join(stateDir, 'next');
 }
 
 /** Completes a replacement that was interrupted after the old state was archived, by moving the new one into place. */
 export function finishReplacing(stateDir: string): Result<void> {
-  const aside = asideIn(stateDir);
-  if (!existsSync(aside) || !checkUnused(stateDir).ok) return ok(undefined);
-  const newMember = readExistingMember(aside);
+  const stagingDir = stagingPath(stateDir);
+  if (!existsSync(stagingDir) || !checkUnused(stateDir).ok) return ok(undefined);
+  const newMember = readExistingMember(stagingDir);
   const moved =
-    newMember.ok && newMember.value !== undefined ? moveState(aside, stateDir) : newMember;
+    newMember.ok && newMember.value !== undefined ? moveState(stagingDir, stateDir) : newMember;
   if (!moved.ok) return moved;
-  removeDurably(aside, { recursive: true });
+  removeDurably(stagingDir, { recursive: true });
   return ok(undefined);
 }
 
-function inUseText(end: End, living: readonly string[]): string {
+function inUseText(end: EndReason, liveContainers: readonly string[]): string {
   const what = end === 'left' ? 'has left its cluster' : 'was forgotten by its cluster';
   const why =
     end === 'damaged'
       ? "This host's database is damaged, and its containers still use addresses that a new member would not own"
       : `This host ${what}, and its containers still use addresses that other hosts now own`;
-  return `${why}: ${listed(living, maxNamedContainers)}. Stop them, then repeat this command. Nothing was changed.`;
+  return `${why}: ${listed(liveContainers, maxNamedContainers)}. Stop them, then repeat this command. Nothing was changed.`;
 }
 
 /** Where the run directory is. */
-interface RunPlaceOptions {
+interface RunDirOptions {
   /** Absolute path. Default `/run/hedgerow`. */
   readonly runDir?: string;
   /** Boot id of the machine; for tests. */
@@ -146,15 +150,15 @@ interface RunPlaceOptions {
  * The containers of this boot that have addresses and may still run, by pod name if known. Needs no agent. A container
  * whose network namespace is gone has ended, even without a DEL.
  */
-export function livingHere(options: RunPlaceOptions): readonly string[] {
+export function liveContainerNames(options: RunDirOptions): readonly string[] {
   return liveHolders(options).map(({ name }) => name);
 }
 
-/** Like `livingHere`, with the attachments. An unreadable run directory gives one holder without an attachment. */
+/** Like `liveContainerNames`, with the attachments. An unreadable run directory gives one holder without an attachment. */
 export function liveHolders({
   runDir = defaultRunDir,
   bootId = readBootId(),
-}: RunPlaceOptions): readonly { readonly name: string; readonly attachment?: Attachment }[] {
+}: RunDirOptions): readonly { readonly name: string; readonly attachment?: Attachment }[] {
   const place = runPlace(runDir, bootId);
   if (place === undefined) return [];
   const found = listAttachments(nodeFiles, place);
@@ -165,11 +169,11 @@ export function liveHolders({
   return found.flatMap(({ attachment, claims }) => {
     // Durable allocations do not count as running containers. They stay with their member until it is forgotten.
     if (attachment.network === durableNetwork) return [];
-    const mayLive = claims.some(
+    const mayBeRunning = claims.some(
       ({ record }) =>
         record !== undefined && namespaceState(machineNamespaces, record.netns) !== 'gone',
     );
-    if (!mayLive) return [];
+    if (!mayBeRunning) return [];
     return { name: podOf(nodeFiles, place, attachment) ?? ownerText(attachment), attachment };
   });
 }

@@ -33,7 +33,7 @@ import { rmdirDurably } from '../../support/disk.ts';
 import { warnOfUnknown } from '../../support/unknownOptions.ts';
 import type { JoinQuestion } from '../../transport/index.ts';
 import { type Born, createMember } from './born.ts';
-import { settleFounding } from './initCluster.ts';
+import { resolveStagedCluster } from './initCluster.ts';
 
 /** Options of `joinCluster`. */
 export interface JoinOptions {
@@ -63,17 +63,17 @@ export interface KeyRequest {
 
 /** Joins the cluster that issued the token. A refusal changes nothing. */
 export function joinCluster(options: JoinOptions): Promise<Result<Born>> {
-  return joinForKey(options, undefined);
+  return joinWithKeyRequest(options, undefined);
 }
 
 /** Like `joinCluster`, but can also request the authority key from the sponsor, and dial `peers` too. @internal */
-export async function joinForKey(
+export async function joinWithKeyRequest(
   options: JoinOptions,
   request: KeyRequest | undefined,
   peers: readonly string[] = [],
 ): Promise<Result<Born>> {
-  const able = checkJoin(options);
-  if (!able.ok) return able;
+  const checked = checkJoin(options);
+  if (!checked.ok) return checked;
   const { stateDir, nowMs = Date.now(), signal } = options;
   // Import the transport on demand, so that a program that never connects to members does not load it.
   const { requestJoin } = await import('../../transport/index.ts');
@@ -81,9 +81,9 @@ export async function joinForKey(
   if (!unused.ok) return unused;
   const token = decodeToken(options.token);
   if (!token.ok) return token;
-  const own = settleFounding(stateDir, token.value.invitation.network);
-  if (!own.ok) return own;
-  if (own.value !== undefined) return ok(own.value);
+  const foundedMember = resolveStagedCluster(stateDir, token.value.invitation.network);
+  if (!foundedMember.ok) return foundedMember;
+  if (foundedMember.value !== undefined) return ok(foundedMember.value);
   const key = keyForNewMember(stateDir);
   if (!key.ok) return key;
   const { member } = key.value;
@@ -91,13 +91,13 @@ export async function joinForKey(
   if (invitation.member !== undefined && invitation.member !== member) {
     return refuse('token-member', `${foreignText(invitation, member)}. Nothing was changed.`);
   }
-  const undo = remember(stateDir);
-  const welcomed = await requestJoin({
+  const undo = prepareCleanup(stateDir);
+  const welcome = await requestJoin({
     dial: [...new Set([...dial, ...peers])],
     psk,
     key: key.value,
     question: {
-      ...questionOf(token.value, member),
+      ...buildJoinQuestion(token.value, member),
       level: encryptionLevel,
       ...(request && { voucher: request.voucher }),
     },
@@ -109,13 +109,13 @@ export async function joinForKey(
       return keySaved.ok ? ok(undefined) : keySaved;
     },
   });
-  if (!welcomed.ok) {
-    if (!welcomed.error.isUnheard) undo();
-    return { ok: false, error: withClock(welcomed.error, invitation.expiresAtMs, nowMs) };
+  if (!welcome.ok) {
+    if (!welcome.error.isUnheard) undo();
+    return { ok: false, error: withExpiryHint(welcome.error, invitation.expiresAtMs, nowMs) };
   }
-  const genesis = decodeGenesis(welcomed.value.genesis);
+  const genesis = decodeGenesis(welcome.value.genesis);
   if (!genesis.ok) return genesis;
-  const proof = welcomed.value.proof.flatMap((bytes) => readMemberEntry(bytes, verify) ?? []);
+  const proof = welcome.value.proof.flatMap((bytes) => readMemberEntry(bytes, verify) ?? []);
   if (!provesAdmission(genesis.value, member, proof)) {
     return refuse(
       'not-admitted',
@@ -123,7 +123,7 @@ export async function joinForKey(
         'was changed; create a new token on a founder or a sponsor.',
     );
   }
-  const { authority } = welcomed.value;
+  const { authority } = welcome.value;
   const stored = authority && request?.store(keyFromSeed(authority));
   if (stored?.ok === false) return stored;
   return createMember(stateDir, key.value, { genesis: genesis.value, psk, dial, proof });
@@ -133,11 +133,11 @@ function checkJoin(options: JoinOptions): Result<unknown> {
   const checked = checkOptions(options, optionKinds);
   if (!checked.ok) return checked;
   warnOfUnknown('joinCluster', options, Object.keys(optionKinds));
-  const absolute = checkAbsolute('stateDir', options.stateDir);
-  return absolute.ok ? checkInterfaces() : absolute;
+  const pathCheck = checkAbsolute('stateDir', options.stateDir);
+  return pathCheck.ok ? checkInterfaces() : pathCheck;
 }
 
-function questionOf(
+function buildJoinQuestion(
   { invitation: { network }, signed: invitation, bearer }: ReadToken,
   member: MemberId,
 ): JoinQuestion {
@@ -149,16 +149,16 @@ function questionOf(
  * Returns a function that cleans up after a failed join. That function removes the prepared key and the state
  * directory, except where they existed before this call.
  */
-function remember(stateDir: string): () => void {
-  const [wasThere, hadKey] = [existsSync(stateDir), hasPreparedKey(stateDir)];
+function prepareCleanup(stateDir: string): () => void {
+  const [dirExisted, hadKey] = [existsSync(stateDir), hasPreparedKey(stateDir)];
   return () => {
     if (!hadKey) forgetPreparedKey(stateDir);
-    if (!wasThere && existsSync(stateDir)) rmdirDurably(stateDir);
+    if (!dirExisted && existsSync(stateDir)) rmdirDurably(stateDir);
   };
 }
 
 /** If no sponsor answered and the token looks expired, says so. It is a hint, because only a sponsor's clock counts. */
-function withClock(
+function withExpiryHint(
   { code, message, isUnheard }: Refusal & { readonly isUnheard: boolean },
   expiresAtMs: number,
   nowMs: number,

@@ -1,7 +1,7 @@
 import { must, ok, refuse } from '@hedgerow/core';
 import { describe, expect, it } from 'vitest';
 import type { MachineIds } from '../../contract/agent.ts';
-import { type LastStart, type Notes, noteStart, whyIdIsNeeded } from './start.ts';
+import { type LastStart, missingIdWarning, type Notes, recordStart } from './start.ts';
 
 /** Notes in memory. */
 function notesIn(kept: Map<string, string>): Notes {
@@ -24,8 +24,8 @@ function store(): (
   adopt?: boolean,
 ) => LastStart {
   const notes = notesIn(new Map());
-  return (registered, next, machine = here, adopt = false) =>
-    must(noteStart(notes, { registered, next, machine, adopt }));
+  return (registeredNonce, next, machine = here, adopt = false) =>
+    must(recordStart(notes, { registeredNonce, next, machine, adopt }));
 }
 
 describe('the stored boot nonces', () => {
@@ -41,15 +41,15 @@ describe('the stored boot nonces', () => {
   it('of a rolled-back store omit the starts after its snapshot', () => {
     const kept = new Map<string, string>();
     const notes = notesIn(kept);
-    const at = (registered: string, next: string): readonly string[] =>
-      must(noteStart(notes, { registered, next, machine: here, adopt: false })).nonces;
+    const at = (registeredNonce: string, next: string): readonly string[] =>
+      must(recordStart(notes, { registeredNonce, next, machine: here, adopt: false })).nonces;
     at('', 'n1');
     const snapshot = new Map(kept);
     at('n1', 'n2');
     at('n2', 'n3');
     const restored = notesIn(snapshot);
     const { nonces } = must(
-      noteStart(restored, { registered: 'n1', next: 'n4', machine: here, adopt: false }),
+      recordStart(restored, { registeredNonce: 'n1', next: 'n4', machine: here, adopt: false }),
     );
     expect(nonces).toEqual(['n1']);
   });
@@ -100,14 +100,19 @@ it('a start fails if its boot nonce cannot be stored', () => {
     note: () => ok(undefined),
     putNotes: () => refuse('storage-full', 'no room'),
   };
-  const refused = noteStart(full, { registered: '', next: 'n', machine: here, adopt: false });
+  const refused = recordStart(full, {
+    registeredNonce: '',
+    next: 'n',
+    machine: here,
+    adopt: false,
+  });
   expect(refused).toMatchObject({ ok: false, error: { code: 'storage-full' } });
 });
 
 it('a missing machine id is reported if an earlier start had one, or offline blocks depend on it', () => {
   const [fresh, used] = [notesIn(new Map()), notesIn(new Map([['machine id', 'a1']]))];
-  expect(whyIdIsNeeded(used, {})).toContain('a1');
-  expect(whyIdIsNeeded(fresh, {}, 2)).toContain('offline blocks');
-  expect(whyIdIsNeeded(fresh, {})).toBeUndefined();
-  expect(whyIdIsNeeded(used, here, 2)).toBeUndefined();
+  expect(missingIdWarning(used, {})).toContain('a1');
+  expect(missingIdWarning(fresh, {}, 2)).toContain('offline blocks');
+  expect(missingIdWarning(fresh, {})).toBeUndefined();
+  expect(missingIdWarning(used, here, 2)).toBeUndefined();
 });

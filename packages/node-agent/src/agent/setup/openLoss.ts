@@ -14,7 +14,7 @@ import {
 import { openState, type State } from '../../store/index.ts';
 
 /** A state directory that is open for inspecting a wipe. No agent can start on it until `close` is called. */
-export interface OpenedLoss {
+export interface OpenedLossHandler {
   readonly loss: Loss;
   readonly close: () => void;
 }
@@ -23,19 +23,19 @@ export interface OpenedLoss {
  * Opens the state directory to report or accept a loss. Refusals: those of the state directory, `storage-busy` while an
  * agent runs on it, and `run-directory`.
  */
-export function openLoss(
+export function openLossHandler(
   options: Pick<AgentOptions, 'stateDir' | 'runDir' | 'bootId'>,
-): Result<OpenedLoss> {
+): Result<OpenedLossHandler> {
   const state = openState(options.stateDir);
   if (!state.ok) return state;
-  const loss = lossOver(options, state.value);
+  const lossHandler = createLossFromState(options, state.value);
   const close = (): void => state.value.store.close();
-  if (loss.ok) return ok({ loss: loss.value, close });
+  if (lossHandler.ok) return ok({ loss: lossHandler.value, close });
   close();
-  return loss;
+  return lossHandler;
 }
 
-function lossOver(
+function createLossFromState(
   { runDir = defaultRunDir, bootId = readBootId() }: Pick<AgentOptions, 'runDir' | 'bootId'>,
   { store }: State,
 ): Result<Loss> {

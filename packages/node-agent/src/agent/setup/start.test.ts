@@ -5,10 +5,10 @@ import { signRevocation } from '@hedgerow/core/entries';
 import { firstEstate } from '@hedgerow/core/estate';
 import { describe, expect, it, vi } from 'vitest';
 import { silent } from '../../contract/log.ts';
-import { learnPeers } from '../runtime/network.ts';
+import { updateTransportPeers } from '../runtime/network.ts';
 import type { Parts } from '../runtime/parts.ts';
-import { greet } from '../tasks/effects.ts';
-import { startOf } from './start.ts';
+import { startReducer } from '../tasks/effects.ts';
+import { buildStartInput } from './start.ts';
 
 const register = {
   ballot: { counter: 3, proposer: 'Ka', bootNonce: 'n1' },
@@ -37,8 +37,8 @@ function node(
     name: 'alder',
     log: silent,
     register,
-    departures: { forgets: new Map(), own: 'no' },
-    blind: new Map(),
+    departures: { forgets: new Map(), leaveState: 'no' },
+    failedChecks: new Map(),
     env: {
       replica: {
         members: new Map(members as []),
@@ -78,7 +78,7 @@ function node(
 it('a node dials only current members, and notifies a revoked member before it disconnects it', () => {
   const { parts, peers, cutOff, toldOut } = node();
   vi.useFakeTimers();
-  learnPeers(parts);
+  updateTransportPeers(parts);
   expect([toldOut, cutOff]).toEqual([['Kd'], []]);
   vi.runAllTimers();
   vi.useRealTimers();
@@ -88,39 +88,39 @@ it('a node dials only current members, and notifies a revoked member before it d
 
 it('a node of a large cluster does not dial members that the reducer has not chosen', () => {
   const { parts, peers } = node({}, {}, new Map([['Kc', 1]]));
-  learnPeers(parts);
+  updateTransportPeers(parts);
   expect(peers).toEqual([[[], new Set(['Kc'])]]);
 });
 
 it('does not dial a retired member that the configuration still names', () => {
   const { parts, peers } = node({ peers: ['/at/x/p2p/Kretired', '/at/y/p2p/Kb'] }, {}, new Map());
-  learnPeers(parts);
+  updateTransportPeers(parts);
   expect(peers).toEqual([[[], new Set(['Kretired'])]]);
 });
 
 describe('a start', () => {
   it('has a new boot nonce, which is stored before it is used', () => {
     const { parts, notes } = node();
-    const first = startOf(parts);
+    const first = buildStartInput(parts);
     expect(first).toMatchObject({
       value: { type: 'start', register, acceptors: [], nonces: ['n1'] },
     });
     const nonce = first.ok ? first.value.bootNonce : '';
     expect(nonce).toMatch(/^[0-9a-f]{32}$/);
     expect(notes['boot nonces']).toBe(nonce);
-    expect(startOf(parts)).toMatchObject({ value: { nonces: ['n1', nonce] } });
+    expect(buildStartInput(parts)).toMatchObject({ value: { nonces: ['n1', nonce] } });
   });
 
   it('assumes that no other member is left only if the option alone is set', () => {
-    expect(startOf(node().parts)).not.toHaveProperty('value.isAlone');
-    expect(startOf(node({ alone: true }).parts)).toHaveProperty('value.isAlone', true);
+    expect(buildStartInput(node().parts)).not.toHaveProperty('value.isAlone');
+    expect(buildStartInput(node({ alone: true }).parts)).toHaveProperty('value.isAlone', true);
   });
 
   it('is refused when the registers of others cannot be read', () => {
     const { parts, notes } = node();
     const broken = refuse('storage-corrupt', 'the sum is wrong');
     Object.assign(parts.state.store, { loadAcceptors: () => broken });
-    expect(startOf(parts)).toEqual(broken);
+    expect(buildStartInput(parts)).toEqual(broken);
     expect(notes).toEqual({});
   });
 });
@@ -131,13 +131,13 @@ describe("the reducer's start input", () => {
 
   it('lists the blocks that were found in the run directory', () => {
     const { parts, told } = node();
-    greet(parts, start, found);
+    startReducer(parts, start, found);
     expect(told).toEqual([{ ...start, isLeaving: false, found }]);
   });
 
   it('resumes an interrupted leave', () => {
     const { parts, told } = node({}, { leaving: 'yes' });
-    greet(parts, start, found);
+    startReducer(parts, start, found);
     expect(told[0]).toMatchObject({ type: 'start', isLeaving: true });
   });
 });

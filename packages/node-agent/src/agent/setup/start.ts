@@ -8,16 +8,16 @@ import * as z from 'zod';
 import type { MachineIds } from '../../contract/agent.ts';
 import { readMachine } from '../../host/machine/machine.ts';
 import { loadClones, repeatedOverrides, type Store } from '../../store/index.ts';
-import { noteBlind } from '../runtime/findings.ts';
+import { recordCheckFailure } from '../runtime/findings.ts';
 import type { Parts } from '../runtime/parts.ts';
 
 /** The input that starts the reducer. */
-export type Start = Extract<Input, { type: 'start' }>;
+export type StartInput = Extract<Input, { type: 'start' }>;
 
 /**
  * Builds the reducer's first input. Stores the new boot nonce first, because the register may contain it from now on.
  */
-export function startOf(parts: Parts): Result<Start> {
+export function buildStartInput(parts: Parts): Result<StartInput> {
   const { options, register, state } = parts;
   const { alone = false, machine = readMachine() } = options;
   // Accept changed machine ids on a node that has neither containers nor ranges, because it may move to another machine
@@ -41,21 +41,22 @@ export function startOf(parts: Parts): Result<Start> {
   const earlierStarts = loadStarts(state.store);
   if (!earlierStarts.ok) return earlierStarts;
   const bootNonce = randomBytes(16).toString('hex');
-  const registered = register.estate.bootNonce;
-  const noted = noteStart(state.store, { registered, next: bootNonce, machine, adopt });
-  if (!noted.ok) return noted;
+  const registeredNonce = register.estate.bootNonce;
+  const noteResult = recordStart(state.store, { registeredNonce, next: bootNonce, machine, adopt });
+  if (!noteResult.ok) return noteResult;
   const offline = offlineInput(parts);
   if (options.pinBlocks === 'on' && !offline.pinsBlocks)
     parts.log.warn({}, 'this host pins no blocks, because it has `forgetAfterMs` or no hold-down');
-  const needed = whyIdIsNeeded(state.store, machine, offline.offlineBlocks);
-  if (needed !== undefined && parts.pools.length > 0) noteBlind(parts, 'machine', needed);
+  const missingIdReason = missingIdWarning(state.store, machine, offline.offlineBlocks);
+  if (missingIdReason !== undefined && parts.pools.length > 0)
+    recordCheckFailure(parts, 'machine', missingIdReason);
   const isUnconfirmed = parts.isCopied || clones.value.isUnconfirmed || clones.value.isClone;
   return ok({
     type: 'start',
     register,
     bootNonce,
     acceptors: acceptors.value,
-    ...noted.value,
+    ...noteResult.value,
     earlierStarts: earlierStarts.value,
     clones: clones.value,
     isAdopted: options.adopt === true && !repeated.value.includes('adopt'),
@@ -71,7 +72,7 @@ export function startOf(parts: Parts): Result<Start> {
 function offlineInput({
   options,
   ranges,
-}: Parts): Pick<Start, 'offlineBlocks' | 'fitsOfflineBlocks' | 'pinsBlocks' | 'chosenBlocks'> {
+}: Parts): Pick<StartInput, 'offlineBlocks' | 'fitsOfflineBlocks' | 'pinsBlocks' | 'chosenBlocks'> {
   if (ranges)
     return { offlineBlocks: maxOfflineBlocks, pinsBlocks: true, chosenBlocks: ranges.chosen };
   const { offlineBlocks, autoOfflineBlocks, forgetAfterMs, tuning } = options;
@@ -123,38 +124,38 @@ export function loadStarts(notes: Notes): Result<readonly string[]> {
 }
 
 /**
- * Reads the notes of earlier starts, and writes those of this one. `registered` is the nonce in the stored register,
+ * Reads the notes of earlier starts, and writes those of this one. `registeredNonce` is the nonce in the stored register,
  * and `next` is this start's. With `adopt`, the operator confirms that the store belongs on this machine, so changed
  * machine ids are stored and raise no suspicion.
  */
-export function noteStart(
+export function recordStart(
   notes: Notes,
   start: {
-    readonly registered: string;
+    readonly registeredNonce: string;
     readonly next: string;
     readonly machine: MachineIds;
     readonly adopt: boolean;
   },
 ): Result<LastStart> {
-  const { registered, next, machine, adopt } = start;
-  const written = loadStarts(notes);
-  if (!written.ok) return written;
-  const before = written.value;
+  const { registeredNonce, next, machine, adopt } = start;
+  const storedNonces = loadStarts(notes);
+  if (!storedNonces.ok) return storedNonces;
+  const earlierNonces = storedNonces.value;
   const changes: Record<string, string> = {
-    [noncesNote]: [...before, next].slice(-maxNonces).join(' '),
+    [noncesNote]: [...earlierNonces, next].slice(-maxNonces).join(' '),
   };
   const reasons: string[] = [];
   for (const kind of ['machine', 'generation'] as const) {
-    const now = machine[kind];
-    const noted = notes.note(machineNotes[kind]);
-    if (!noted.ok) return noted;
-    if (now === undefined || now === noted.value) continue;
-    if (noted.value === undefined || adopt) changes[machineNotes[kind]] = now;
-    else reasons.push(`the ${machineNotes[kind]} was ${noted.value} and is ${now}`);
+    const currentId = machine[kind];
+    const noteResult = notes.note(machineNotes[kind]);
+    if (!noteResult.ok) return noteResult;
+    if (currentId === undefined || currentId === noteResult.value) continue;
+    if (noteResult.value === undefined || adopt) changes[machineNotes[kind]] = currentId;
+    else reasons.push(`the ${machineNotes[kind]} was ${noteResult.value} and is ${currentId}`);
   }
   const stored = notes.putNotes(changes);
   if (!stored.ok) return stored;
-  const nonces = [registered, ...before.filter((each) => each !== registered)];
+  const nonces = [registeredNonce, ...earlierNonces.filter((each) => each !== registeredNonce)];
   return ok(reasons.length === 0 ? { nonces } : { nonces, suspicion: reasons.join(', and ') });
 }
 
@@ -167,14 +168,15 @@ export function dropMachineId(notes: Notes): Result<void> {
  * Returns the reason to warn that this machine has no machine id, or undefined if no warning is needed. The id is
  * usually not needed: guardians detect a clone without it, unless the clone allocates from offline blocks.
  */
-export function whyIdIsNeeded(
+export function missingIdWarning(
   notes: Notes,
   { machine }: MachineIds,
   offlineBlocks = 0,
 ): string | undefined {
   if (machine !== undefined) return undefined;
-  const noted = notes.note(machineNotes.machine);
-  if (noted.ok && noted.value !== undefined) return `an earlier start had the id ${noted.value}`;
+  const noteResult = notes.note(machineNotes.machine);
+  if (noteResult.ok && noteResult.value !== undefined)
+    return `an earlier start had the id ${noteResult.value}`;
   return offlineBlocks > 0 ? 'a copy would allocate from the same offline blocks' : undefined;
 }
 

@@ -1,7 +1,7 @@
 import { encode } from 'cborg';
 import { expect, it } from 'vitest';
 import type { BlockUse } from '../../contract/status.ts';
-import { encodeAbout, readAbout } from './about.ts';
+import { decodeSummary, encodeSummary } from './about.ts';
 
 const rows = [
   ['10.0.0.0/26', 1, 3, 62],
@@ -12,7 +12,9 @@ const rows = [
 ];
 
 it("readAbout decodes the blocks in a member's usage report, and skips a malformed prefix", () => {
-  const told = readAbout(encode(['1.2.3', 60_000, 1_700_000_000_000, [['default', 3, 59, rows]]]));
+  const told = decodeSummary(
+    encode(['1.2.3', 60_000, 1_700_000_000_000, [['default', 3, 59, rows]]]),
+  );
   expect(told).toEqual({
     version: '1.2.3',
     upMs: 60_000,
@@ -43,7 +45,7 @@ it.each([
     encode(['1', 1, 1, [['p', 0, 0, Array(1025).fill(rows[0])]]]),
   ],
 ])('readAbout rejects a usage report with %s', (_name, bytes) => {
-  expect(readAbout(bytes)).toBeUndefined();
+  expect(decodeSummary(bytes)).toBeUndefined();
 });
 
 it('a usage report with too many blocks for one frame keeps the open blocks of any pool first', () => {
@@ -56,7 +58,7 @@ it('a usage report with too many blocks for one frame keeps the open blocks of a
     { pool: 'kept', used: 0, free: 0, blocks: blocks('reserve', 'aaaa') },
     { pool: 'busy', used: 0, free: 0, blocks: blocks('committed', 'bbbb') },
   ];
-  const bytes = encodeAbout({ version: '1', upMs: 1, wallMs: 1, pools });
+  const bytes = encodeSummary({ version: '1', upMs: 1, wallMs: 1, pools });
   expect(bytes.length).toBeLessThan(64 * 1024);
-  expect(readAbout(bytes)?.pools.map((pool) => pool.blocks.length)).toEqual([124, 900]);
+  expect(decodeSummary(bytes)?.pools.map((pool) => pool.blocks.length)).toEqual([124, 900]);
 });

@@ -2,7 +2,7 @@
  * The report of its usage that a node sends to other members on request. All releases share this format:
  *
  * CBOR `[version, up, clock, [[pool, used, free, [[prefix, use, used, usable], ...]], ...]]`. Times are milliseconds,
- * and `use` is an index into `uses`.
+ * and `use` is an index into `blockUses`.
  */
 import { parseCidr, prefixOf } from '@hedgerow/core/address';
 import { bookPool } from '@hedgerow/core/book';
@@ -17,10 +17,10 @@ import { statusOf } from './reports.ts';
 
 /** The most blocks in a report, so that it fits into one frame. */
 const maxBlocks = 1024;
-const uses = ['reserve', 'committed', 'resting', 'closed'] as const;
+const blockUses = ['reserve', 'committed', 'resting', 'closed'] as const;
 
 const count = z.int().min(0);
-const shape = z.tuple([
+const summarySchema = z.tuple([
   z.string().max(32),
   count,
   count,
@@ -31,7 +31,7 @@ const shape = z.tuple([
         count,
         count,
         z
-          .array(z.tuple([z.string().max(49), count.max(uses.length - 1), count, count]))
+          .array(z.tuple([z.string().max(49), count.max(blockUses.length - 1), count, count]))
           .max(maxBlocks),
       ]),
     )
@@ -42,39 +42,44 @@ const shape = z.tuple([
 export type NodeSummary = Omit<NodeTold, 'clockAheadMs'> & { readonly wallMs: number };
 
 /** Encodes this node's report of its version, uptime, clock and block usage for another member. */
-export function aboutOf(parts: Parts, wallMs: number = Date.now()): Uint8Array {
-  return encodeAbout({ ...ownSummary(parts), wallMs });
+export function encodeOwnSummary(parts: Parts, wallMs: number = Date.now()): Uint8Array {
+  return encodeSummary({ ...ownSummary(parts), wallMs });
 }
 
 /** Encodes a report. If there are too many blocks, those in reserve are omitted first. */
-export function encodeAbout({ version: own, upMs, wallMs, pools }: NodeSummary): Uint8Array {
+export function encodeSummary({
+  version: agentVersion,
+  upMs: uptimeMs,
+  wallMs,
+  pools,
+}: NodeSummary): Uint8Array {
   const all = pools.flatMap(({ blocks }) => blocks);
   const isReserve = ({ use }: BlockUse): boolean => use === 'reserve';
-  const byWorth = [...all.filter((each) => !isReserve(each)), ...all.filter(isReserve)];
-  const included = new Set(byWorth.slice(0, maxBlocks));
+  const byPriority = [...all.filter((each) => !isReserve(each)), ...all.filter(isReserve)];
+  const included = new Set(byPriority.slice(0, maxBlocks));
   const encoded = pools.map(({ pool, used, free, blocks }) => {
     const rows = blocks
       .filter((block) => included.has(block))
-      .map(({ prefix, use, closed = false, used: taken, usable }) => {
-        return [prefix, uses.indexOf(closed ? 'closed' : use), taken, usable];
+      .map(({ prefix, use, closed = false, used: usedCount, usable }) => {
+        return [prefix, blockUses.indexOf(closed ? 'closed' : use), usedCount, usable];
       });
     return [pool, used, free, rows];
   });
-  return encode([own, upMs, wallMs, encoded]);
+  return encode([agentVersion, uptimeMs, wallMs, encoded]);
 }
 
 /** Builds this node's report of its version, uptime and block usage. */
 export function ownSummary(parts: Parts): Omit<NodeTold, 'clockAheadMs'> {
-  const { upMs, pools } = statusOf(parts, new Set());
+  const { upMs: uptimeMs, pools } = statusOf(parts, new Set());
   return {
     version,
-    upMs,
+    upMs: uptimeMs,
     pools: pools.map(({ name, free, holdings }): PoolUse => {
       const pool = parts.pools.find((each) => each.name === name);
       const blocks = holdings.map(
         ({ version: _, size, usable, ...block }): BlockUse => ({
           ...block,
-          usable: usable ?? usableIn(pool, block.prefix, size),
+          usable: usable ?? countUsable(pool, block.prefix, size),
         }),
       );
       const used = blocks.reduce((sum, block) => sum + block.used, 0);
@@ -87,24 +92,26 @@ export function ownSummary(parts: Parts): Omit<NodeTold, 'clockAheadMs'> {
  * Counts the addresses of a holding that may be allocated automatically, given the pool's ranges, its static area and
  * whether it is disabled.
  */
-function usableIn(pool: Pool | undefined, prefix: string, size: number): number {
+function countUsable(pool: Pool | undefined, prefix: string, size: number): number {
   if (pool === undefined || (pool.range ?? pool.static ?? pool.disabled) === undefined) return size;
   return Math.min(size, Number(countSpans(automaticSpans(bookPool(pool), prefixOf(prefix)))));
 }
 
 /** Decodes a member's report. Undefined if it is malformed. */
-export function readAbout(bytes: Uint8Array): NodeSummary | undefined {
-  const answer = decodeAnswer(shape, bytes);
+export function decodeSummary(bytes: Uint8Array): NodeSummary | undefined {
+  const answer = decodeAnswer(summarySchema, bytes);
   if (answer === undefined) return undefined;
-  const [agentVersion, upMs, wallMs, pools] = answer;
-  return { version: agentVersion, upMs, wallMs, pools: pools.map(poolOf) };
+  const [agentVersion, uptimeMs, wallMs, pools] = answer;
+  return { version: agentVersion, upMs: uptimeMs, wallMs, pools: pools.map(decodePoolUse) };
 }
 
-function poolOf([pool, used, free, rows]: z.infer<typeof shape>[3][number]): PoolUse {
-  const blocks = rows.flatMap(([prefix, at, taken, usable]): BlockUse[] => {
-    const use = uses[at];
+function decodePoolUse([pool, used, free, rows]: z.infer<
+  typeof summarySchema
+>[3][number]): PoolUse {
+  const blocks = rows.flatMap(([prefix, at, usedCount, usable]): BlockUse[] => {
+    const use = blockUses[at];
     if (use === undefined || !parseCidr(prefix).ok) return [];
-    const block = { prefix, used: taken, usable };
+    const block = { prefix, used: usedCount, usable };
     return [use === 'closed' ? { ...block, use: 'committed', closed: true } : { ...block, use }];
   });
   return { pool, used, free, blocks };

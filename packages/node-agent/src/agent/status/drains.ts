@@ -5,19 +5,19 @@ import { internalState } from '@hedgerow/core/internal/state';
 import type { DrainedMember, DrainReport } from '../../contract/drains.ts';
 import type { Status } from '../../contract/status.ts';
 import type { Parts } from '../runtime/parts.ts';
-import { namedIn } from './peers.ts';
+import { namedMember } from './peers.ts';
 
-type Needs = Pick<Parts, 'env' | 'shell'>;
+type Dependencies = Pick<Parts, 'env' | 'shell'>;
 
 /** The status field `drains`. It omits members that are listed as draining while no member stays, because none drains then. */
-export function drainStatus(parts: Needs): Pick<Status, 'drains'> {
+export function drainStatus(parts: Dependencies): Pick<Status, 'drains'> {
   const { draining: listed, deleted } = drainReport(parts);
   const draining = listed.filter(({ member }) => isDraining(parts.shell.state, member));
   return draining.length + deleted.length > 0 ? { drains: { draining, deleted } } : {};
 }
 
 /** What each member that the order names still guards and owns. */
-export function drainReport(parts: Needs): DrainReport {
+export function drainReport(parts: Dependencies): DrainReport {
   const { drains } = internalState(parts.shell.state);
   const all = [...(drains?.listed ?? [])].map((member) => progressOf(parts, member));
   return {
@@ -26,11 +26,11 @@ export function drainReport(parts: Needs): DrainReport {
   };
 }
 
-function progressOf({ env, shell }: Needs, member: MemberId): DrainedMember {
+function progressOf({ env, shell }: Dependencies, member: MemberId): DrainedMember {
   const { view, registers, members } = env.replica;
   const owned = view.pools.reduce((sum, pool) => sum + (view.shares(pool).get(member) ?? 0n), 0n);
   return {
-    ...namedIn(env, member),
+    ...namedMember(env, member),
     isConnected: member === shell.state.member || shell.state.peers.get(member)?.connected === true,
     ...(internalState(shell.state).drains?.cordoned.has(member) && { isCordoned: true }),
     guards: registers.keptBy({ member, store: members.get(member)?.store ?? '' }),

@@ -2,9 +2,9 @@ import { must } from '@hedgerow/core';
 import { diagnosticKey } from '@hedgerow/core/internal/diagnostics';
 import { parsePoolSpec } from '@hedgerow/core/pool';
 import { expect, it } from 'vitest';
-import type { Foreign } from '../runtime/findings.ts';
+import type { ForeignMachines } from '../runtime/findings.ts';
 import type { Parts } from '../runtime/parts.ts';
-import { sharedWithHosts, sharedWithMachines } from './duplicates.ts';
+import { foreignConflictAlarms, hostConflictAlarms } from './duplicates.ts';
 
 /** A node with one block of the LAN, whose containers have .3 and .4. Other members announce the addresses in `hosts`. */
 function node(hosts: Readonly<Record<string, string>>, gone: readonly string[] = []) {
@@ -36,7 +36,7 @@ function node(hosts: Readonly<Record<string, string>>, gone: readonly string[] =
 }
 
 it("a member's host that has a container's address raises a duplicate alarm, with a remedy", () => {
-  const [first, ...more] = sharedWithHosts(node({ Kb: '192.0.2.3' }).parts);
+  const [first, ...more] = hostConflictAlarms(node({ Kb: '192.0.2.3' }).parts);
   expect(more).toEqual([]);
   expect(first?.message).toMatch(
     /^192\.0\.2\.3 is in use twice: by the container c3 .* the host Kb.*Remove and recreate/,
@@ -44,21 +44,21 @@ it("a member's host that has a container's address raises a duplicate alarm, wit
 });
 
 it('hosts with other addresses, departed members and this host raise no duplicate alarm', () => {
-  expect(sharedWithHosts(node({ Kb: '192.0.2.30', Kc: '192.0.2.5' }).parts)).toEqual([]);
-  expect(sharedWithHosts(node({ Kb: '192.0.2.3' }, ['Kb']).parts)).toEqual([]);
+  expect(hostConflictAlarms(node({ Kb: '192.0.2.30', Kc: '192.0.2.5' }).parts)).toEqual([]);
+  expect(hostConflictAlarms(node({ Kb: '192.0.2.3' }, ['Kb']).parts)).toEqual([]);
 });
 
 it('the duplicate alarm lasts until the container is gone', () => {
   const { parts, world } = node({ Kb: '192.0.2.3' });
-  expect(sharedWithHosts(parts)).toHaveLength(1);
+  expect(hostConflictAlarms(parts)).toHaveLength(1);
   world.held = ['192.0.2.4'];
-  expect(sharedWithHosts(parts)).toEqual([]);
+  expect(hostConflictAlarms(parts)).toEqual([]);
 });
 
 it('a durable address may be on the host of a member', () => {
   const { parts, world } = node({ Kb: '192.0.2.3' });
   world.durable = true;
-  expect(sharedWithHosts(parts)).toEqual([]);
+  expect(hostConflictAlarms(parts)).toEqual([]);
 });
 
 it("each confirmed foreign machine with a container's address raises a separate alarm", () => {
@@ -69,7 +69,7 @@ it("each confirmed foreign machine with a container's address raises a separate 
     { address: '192.0.2.6' },
   ];
   const machines = reports.map(({ address, confirmFromMs }) => ({ text: address, confirmFromMs }));
-  const alarms = sharedWithMachines({ machines, reports } as unknown as Foreign);
+  const alarms = foreignConflictAlarms({ machines, reports } as unknown as ForeignMachines);
   expect(alarms).toMatchObject([{ args: { container: 'c3' } }, { args: { container: 'c4' } }]);
   expect(new Set(alarms.map(diagnosticKey)).size).toBe(2);
 });

@@ -6,7 +6,7 @@ import { contains, overlaps, type Prefix, parseAddress, prefixOf } from '@hedger
 import type { Alarm } from '@hedgerow/core/cluster';
 import { alarm } from '@hedgerow/core/internal/diagnostics';
 import { announcedInPool } from '../../host/machine/poolAddresses.ts';
-import type { Foreign } from '../runtime/findings.ts';
+import type { ForeignMachines } from '../runtime/findings.ts';
 import type { Parts } from '../runtime/parts.ts';
 import { hostsInPools } from '../runtime/poolsHere.ts';
 
@@ -16,14 +16,14 @@ export function duplicateAlarms({
   reports,
 }: Pick<Parts, 'findings' | 'reports'>): readonly Alarm[] {
   const { duplicates, allocatedTwice = [] } = reports;
-  return [...sharedWithMachines(findings.foreign), ...duplicates, ...allocatedTwice];
+  return [...foreignConflictAlarms(findings.foreign), ...duplicates, ...allocatedTwice];
 }
 
 /**
  * One alarm for each container whose address another machine on the LAN answers for. A single answer is not enough, because the
  * previous container of an address can answer for a moment after its release.
  */
-export function sharedWithMachines({ machines, reports }: Foreign): readonly Alarm[] {
+export function foreignConflictAlarms({ machines, reports }: ForeignMachines): readonly Alarm[] {
   const confirmed = new Set(
     machines.filter(({ confirmFromMs }) => confirmFromMs === undefined).map(({ text }) => text),
   );
@@ -34,17 +34,17 @@ export function sharedWithMachines({ machines, reports }: Foreign): readonly Ala
 }
 
 /** Addresses of another member's host that lie in a block of this node. */
-interface HostHere {
+interface HostInOwnBlock {
   readonly member: string;
   readonly pool: string;
   readonly prefix: Prefix;
 }
 
-type Known = Pick<Parts, 'pools' | 'env' | 'state' | 'shell' | 'runDirectory'>;
+type Dependencies = Pick<Parts, 'pools' | 'env' | 'state' | 'shell' | 'runDirectory'>;
 
 /** One alarm for each container that got the address of a member's host before this agent knew of that host. */
-export function sharedWithHosts(parts: Known): readonly Alarm[] {
-  const hosts = hostsHere(parts);
+export function hostConflictAlarms(parts: Dependencies): readonly Alarm[] {
+  const hosts = hostsInOwnBlocks(parts);
   if (hosts.length === 0) return [];
   const shared = parts.runDirectory.addresses((_, prefix) =>
     hosts.some((host) => overlaps(host.prefix, prefix)),
@@ -60,15 +60,15 @@ export function sharedWithHosts(parts: Known): readonly Alarm[] {
   });
 }
 
-function hostsHere({ pools, env, state, shell }: Known): readonly HostHere[] {
+function hostsInOwnBlocks({ pools, env, state, shell }: Dependencies): readonly HostInOwnBlock[] {
   const { registers } = env.replica;
   const others = hostsInPools({ pools, env }).filter(
     ([member]) => member !== state.key.member && !registers.isGone(member),
   );
   return pools.flatMap((pool) => {
-    const start = `${pool.name} `;
-    const keys = [...shell.state.blocks.keys()].filter((key) => key.startsWith(start));
-    const blocks = keys.map((key) => prefixOf(key.slice(start.length)));
+    const keyPrefix = `${pool.name} `;
+    const keys = [...shell.state.blocks.keys()].filter((key) => key.startsWith(keyPrefix));
+    const blocks = keys.map((key) => prefixOf(key.slice(keyPrefix.length)));
     return others.flatMap(([member, body]) =>
       announcedInPool(pool, body)
         .filter((prefix) => blocks.some((block) => overlaps(block, prefix)))

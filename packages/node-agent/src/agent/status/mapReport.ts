@@ -42,13 +42,13 @@ function poolMap({ view, members }: MapSources, pool: Pool): PoolMap {
 }
 
 function shareOf(pool: Prefix, member: MemberId, name: string, addresses: bigint): MapShare {
-  const whole = sizeOf(pool);
+  const poolSize = sizeOf(pool);
   return {
     member,
     name,
     addresses: Math.min(Number(addresses), Number.MAX_SAFE_INTEGER),
     // Round the share down to six decimal places. Bigint division keeps those exact for pools of any size.
-    share: addresses === whole ? 1 : Number((addresses * 1_000_000n) / whole) / 1_000_000,
+    share: addresses === poolSize ? 1 : Number((addresses * 1_000_000n) / poolSize) / 1_000_000,
   };
 }
 

@@ -19,27 +19,32 @@ import type { MigratingMember, MigrationReport } from '../../contract/migrations
 import { addressesOfHost } from '../../host/leaks/index.ts';
 import { announcedInPool } from '../../host/machine/poolAddresses.ts';
 import type { Parts } from '../runtime/parts.ts';
-import { namedIn } from './peers.ts';
+import { namedMember } from './peers.ts';
 
-type Known = Pick<Parts, 'env' | 'shell'>;
+type Dependencies = Pick<Parts, 'env' | 'shell'>;
 
 /** See `Agent.migrations`. */
-export function migrationsOf(parts: Known): readonly MigrationReport[] {
+export function migrationReports(parts: Dependencies): readonly MigrationReport[] {
   return [...(parts.shell.state.fences?.keys() ?? [])].flatMap(
-    (pool) => migrationOf(parts, pool) ?? [],
+    (pool) => migrationReport(parts, pool) ?? [],
   );
 }
 
 /** The migrations that still fence addresses, as a field of the status. */
-export function migrationsInForce(parts: Known): { migrations?: readonly MigrationReport[] } {
+export function migrationsInForce(parts: Dependencies): {
+  migrations?: readonly MigrationReport[];
+} {
   const migrations = [...(parts.shell.state.fences ?? [])].flatMap(([pool, fence]) =>
-    isInForce(fence) ? (migrationOf(parts, pool) ?? []) : [],
+    isInForce(fence) ? (migrationReport(parts, pool) ?? []) : [],
   );
   return migrations.length === 0 ? {} : { migrations };
 }
 
 /** Reports a pool's latest migration. Returns undefined if the pool has had none. */
-export function migrationOf({ env, shell }: Known, pool: string): MigrationReport | undefined {
+export function migrationReport(
+  { env, shell }: Dependencies,
+  pool: string,
+): MigrationReport | undefined {
   const { fence, prefix, members, hasDeparted } = migrationState(shell.state, env, pool);
   if (fence === undefined || fence.state === 'none') return undefined;
   // Ignore an unknown pool unless an operator or this node fenced it, because any member can invent a pool name.
@@ -56,7 +61,7 @@ export function migrationOf({ env, shell }: Known, pool: string): MigrationRepor
     fenced: fenced.map(formatPrefix),
     fencedAddresses: Math.min(size, Number.MAX_SAFE_INTEGER),
     members: [...new Set([...members(), ...fence.held.keys()])].map((member) => ({
-      ...namedIn(env, member),
+      ...namedMember(env, member),
       isGone: hasDeparted(member),
       ...progressOf(fence, member),
       ...(prefix && heldByHost({ env, shell }, prefix, fence, member)),
@@ -65,7 +70,7 @@ export function migrationOf({ env, shell }: Known, pool: string): MigrationRepor
 }
 
 function heldByHost(
-  { env, shell }: Known,
+  { env, shell }: Dependencies,
   pool: Prefix,
   fence: Fence,
   member: MemberId,

@@ -35,6 +35,6 @@ export function missingHostsText(
     return printable(hostText(shellSafeName(name, member), dial));
   });
   const cause = `this host cannot reach ${listed(hosts, maxNamedHosts)}`;
-  const whom = missing.length > 1 ? 'them' : commandLineName(members, first);
-  return `${cause}. Start ${whom}. ${adviseRemoval(missing)}`;
+  const hostLabel = missing.length > 1 ? 'them' : commandLineName(members, first);
+  return `${cause}. Start ${hostLabel}. ${adviseRemoval(missing)}`;
 }

@@ -8,16 +8,19 @@ import { answersTcp } from '../../support/answersTcp.ts';
 import { outagesOf } from '../../wording/nodeOutages.ts';
 import type { Parts } from '../runtime/parts.ts';
 import { decodeAnswer } from './about.ts';
-import { ownedBy, sampledContainers } from './nodeRoutes.ts';
+import { filterOwnedAddresses, sampledContainers } from './nodeRoutes.ts';
 import { servesUnconfirmed } from './readiness.ts';
-import { recoveryOf } from './recovery.ts';
+import { recoveryStatus } from './recovery.ts';
 import { statusOf } from './reports.ts';
 
-const [maxItems, maxMessage] = [16, 700];
+const [maxItems, maxMessageLength] = [16, 700];
 const addresses = z.array(z.string()).max(maxItems);
-const outage = z.object({ code: z.string().max(32), message: z.string().max(maxMessage) });
-const shape = z.object({
-  outages: z.array(outage).max(maxItems),
+const outageSchema = z.object({
+  code: z.string().max(32),
+  message: z.string().max(maxMessageLength),
+});
+const healthSchema = z.object({
+  outages: z.array(outageSchema).max(maxItems),
   isLeaving: z.literal(true).exactOptional(),
   tunnel: addresses,
   containers: addresses,
@@ -27,13 +30,13 @@ const shape = z.object({
 export async function encodeOwnHealth(parts: Parts): Promise<Uint8Array> {
   const sampled = routeModeOf(parts.options).writesRoutes ? sampledContainers(parts) : [];
   const answers = await Promise.all(sampled.slice(0, maxItems).map((each) => answersTcp(each)));
-  const status = { ...statusOf(parts, new Set()), ...recoveryOf(parts) };
+  const status = { ...statusOf(parts, new Set()), ...recoveryStatus(parts) };
   const circumstances = {
     servesUnconfirmed: servesUnconfirmed(parts),
     hasContainers: sampled.length > 0,
   };
   const health: NodeHealth = {
-    outages: outagesOf(status, circumstances, maxMessage),
+    outages: outagesOf(status, circumstances, maxMessageLength),
     ...(parts.shell.state.isLeaving && { isLeaving: true }),
     tunnel: status.tunnel?.addresses ?? [],
     containers: sampled.filter((_, at) => answers[at]),
@@ -46,12 +49,12 @@ export async function queryHealth(parts: Parts, member: MemberId): Promise<NodeH
   if (!parts.env.replica.members.has(member)) return undefined;
   const isSelf = member === parts.shell.state.member;
   const answer = await (isSelf ? encodeOwnHealth(parts) : parts.transport.queryHealth(member));
-  const reply = answer && decodeAnswer(shape, answer);
+  const reply = answer && decodeAnswer(healthSchema, answer);
   if (reply === undefined) return undefined;
   const { tunnel, containers } = reply;
   return {
     ...reply,
-    tunnel: ownedBy(parts, member, tunnel),
-    containers: ownedBy(parts, member, containers),
+    tunnel: filterOwnedAddresses(parts, member, tunnel),
+    containers: filterOwnedAddresses(parts, member, containers),
   };
 }

@@ -7,35 +7,35 @@ import type { NodeRoutes } from '../../contract/status.ts';
 import { routeModeOf } from '../../host/network/index.ts';
 import { single, validAddresses } from '../../support/addresses.ts';
 import { probeNetwork } from '../../support/holderNames.ts';
-import { placeIn } from '../runtime/assemble.ts';
+import { addressLocation } from '../runtime/assemble.ts';
 import type { Parts } from '../runtime/parts.ts';
 import { decodeAnswer } from './about.ts';
 
 const maxAddresses = 16;
-const shape = z.object({
+const routesSchema = z.object({
   mode: z.string().regex(/^[\w-]{1,32}$/),
   port: z.int().exactOptional(),
   canEncrypt: z.boolean().exactOptional(),
   addresses: z.array(z.string()).max(maxAddresses),
 });
 
-type Needs = Pick<Parts, 'options' | 'tunnel' | 'pools' | 'shell' | 'runDirectory'>;
+type Dependencies = Pick<Parts, 'options' | 'tunnel' | 'pools' | 'shell' | 'runDirectory'>;
 
 /** The addresses of two containers from the fullest blocks of each routed pool. */
-export function sampledContainers({ pools, shell, runDirectory }: Needs): readonly string[] {
+export function sampledContainers({ pools, shell, runDirectory }: Dependencies): readonly string[] {
   const blocks = [...shell.state.blocks.values()].sort((a, b) => b.used - a.used);
   const containers = pools.flatMap((pool) => {
     if (pool.routes === 'none') return [];
-    const fullest = blocks.filter((block) => block.pool === pool.name).slice(0, 2);
-    const held = runDirectory.addresses((_, prefix) =>
-      fullest.some((block) => overlaps(prefixOf(block.prefix), prefix)),
+    const fullestBlocks = blocks.filter((block) => block.pool === pool.name).slice(0, 2);
+    const allocations = runDirectory.addresses((_, prefix) =>
+      fullestBlocks.some((block) => overlaps(prefixOf(block.prefix), prefix)),
     );
     // List only containers, because an address that a program allocated may be on no interface. Docker's containers
     // count although their claims name no network namespace.
-    const live = validAddresses(held.map(({ address }) => address))
+    const live = validAddresses(allocations.map(({ address }) => address))
       .slice(0, 64)
       .filter((address) => {
-        const holder = runDirectory.holder(placeIn(pool, address));
+        const holder = runDirectory.holder(addressLocation(pool, address));
         if (holder?.network === probeNetwork) return false;
         return holder?.netnsState === 'present' || holder?.network === 'docker';
       });
@@ -45,10 +45,10 @@ export function sampledContainers({ pools, shell, runDirectory }: Needs): readon
 }
 
 /** Encodes this node's reply to `queryRoutes`. As probe targets it lists the tunnel's addresses, and some containers. */
-export function encodeOwnRoutes(parts: Needs): Uint8Array {
+export function encodeOwnRoutes(parts: Dependencies): Uint8Array {
   const { options, tunnel } = parts;
-  const { port, addresses: own = [] } = tunnel?.status() ?? {};
-  const addresses = [...own, ...sampledContainers(parts)].slice(0, maxAddresses);
+  const { port, addresses: tunnelAddresses = [] } = tunnel?.status() ?? {};
+  const addresses = [...tunnelAddresses, ...sampledContainers(parts)].slice(0, maxAddresses);
   return encode({
     mode: routeModeOf(options).name,
     ...(port && { port }),
@@ -59,18 +59,18 @@ export function encodeOwnRoutes(parts: Needs): Uint8Array {
 
 /** See `Agent.queryRoutes`. */
 export async function queryRoutes(
-  parts: Needs & Pick<Parts, 'env' | 'state' | 'transport'>,
+  parts: Dependencies & Pick<Parts, 'env' | 'state' | 'transport'>,
   member: MemberId,
 ): Promise<NodeRoutes | undefined> {
   if (!parts.env.replica.members.has(member)) return undefined;
   const isSelf = member === parts.shell.state.member;
   const answer = isSelf ? encodeOwnRoutes(parts) : await parts.transport.queryRoutes(member);
-  const reply = answer && decodeAnswer(shape, answer);
-  return reply && { ...reply, addresses: ownedBy(parts, member, reply.addresses) };
+  const reply = answer && decodeAnswer(routesSchema, answer);
+  return reply && { ...reply, addresses: filterOwnedAddresses(parts, member, reply.addresses) };
 }
 
 /** Drops the addresses that a member does not own, so that it cannot direct a probe elsewhere. */
-export function ownedBy(
+export function filterOwnedAddresses(
   { env }: Pick<Parts, 'env'>,
   member: MemberId,
   addresses: readonly string[],

@@ -4,8 +4,8 @@ import { encode } from 'cborg';
 import * as z from 'zod';
 import type { NodeAlarm, NodeReport, NodeTold } from '../../contract/status.ts';
 import type { Parts } from '../runtime/parts.ts';
-import { decodeAnswer, ownSummary, readAbout } from './about.ts';
-import { isApart } from './peers.ts';
+import { decodeAnswer, decodeSummary, ownSummary } from './about.ts';
+import { isUnconnectedByDesign } from './peers.ts';
 import { statusOf } from './reports.ts';
 
 /** The current members, and former ones that are connected or still own space. */
@@ -16,25 +16,25 @@ export function knownMembers({
 }: Pick<Parts, 'env' | 'shell' | 'pools'>): readonly MemberId[] {
   const owners = pools.flatMap(({ name }) => [...env.replica.view.shares(name).keys()]);
   const { members, registers, admissions } = env.replica;
-  const living = [...admissions.members(), ...members.keys()].filter(
+  const current = [...admissions.members(), ...members.keys()].filter(
     (member) => !registers.isGone(member) || shell.state.peers.get(member)?.connected === true,
   );
-  return [...new Set([shell.state.member, ...living, ...owners])];
+  return [...new Set([shell.state.member, ...current, ...owners])];
 }
 
 /**
  * Lists the known members with their usage reports: this node first, and then the others by name. It asks all connected
  * members in parallel, and waits up to a second.
  */
-export async function nodesOf(parts: Parts): Promise<readonly NodeReport[]> {
+export async function nodeReports(parts: Parts): Promise<readonly NodeReport[]> {
   const self = parts.shell.state.member;
-  const reports = await Promise.all(knownMembers(parts).map((member) => reportOf(parts, member)));
+  const reports = await Promise.all(knownMembers(parts).map((member) => nodeReport(parts, member)));
   const rank = ({ member, name }: NodeReport): string =>
     `${member === self ? 0 : 1} ${name || '~'} ${member}`;
   return reports.sort((a, b) => (rank(a) < rank(b) ? -1 : 1));
 }
 
-async function reportOf(parts: Parts, member: MemberId): Promise<NodeReport> {
+async function nodeReport(parts: Parts, member: MemberId): Promise<NodeReport> {
   const { env, pools, shell } = parts;
   const { members, view } = env.replica;
   const { name = '', zone = '', dial = [], nodeAddresses = [] } = members.get(member) ?? {};
@@ -48,8 +48,8 @@ async function reportOf(parts: Parts, member: MemberId): Promise<NodeReport> {
   const summary = isSelf
     ? { ...ownSummary(parts), clockAheadMs: 0 }
     : await queryNode(parts, member);
-  const known = { member, name, zone, state, dial, nodeAddresses, owned };
-  return summary === undefined ? known : { ...known, told: summary };
+  const baseReport = { member, name, zone, state, dial, nodeAddresses, owned };
+  return summary === undefined ? baseReport : { ...baseReport, told: summary };
 }
 
 function stateOf(parts: Parts, member: MemberId): NodeReport['state'] {
@@ -57,7 +57,7 @@ function stateOf(parts: Parts, member: MemberId): NodeReport['state'] {
   if (member === shell.state.member) return 'here';
   if (env.replica.registers.isGone(member)) return 'gone';
   if (shell.state.peers.get(member)?.connected === true) return 'connected';
-  return isApart(parts, member) ? 'apart' : 'silent';
+  return isUnconnectedByDesign(parts, member) ? 'apart' : 'silent';
 }
 
 /** Asks a connected member for its report. Drops the blocks that it does not own according to this node's view. */
@@ -68,24 +68,30 @@ export async function queryNode(
   if (shell.state.peers.get(member)?.connected !== true) return undefined;
   const sentAtMs = Date.now();
   const answer = await transport.queryStatus(member);
-  const reply = answer && readAbout(answer);
+  const reply = answer && decodeSummary(answer);
   if (reply === undefined) return undefined;
   const { wallMs, pools, ...summary } = reply;
   const { view } = env.replica;
-  const own = pools.map(({ blocks, ...use }) => ({
+  const ownedPools = pools.map(({ blocks, ...use }) => ({
     ...use,
     blocks: blocks.filter(({ prefix }) => view.lookup(use.pool, prefix)?.owner === member),
   }));
   // Assume that the member read its clock halfway through the round trip.
-  return { ...summary, pools: own, clockAheadMs: Math.round(wallMs - (sentAtMs + Date.now()) / 2) };
+  return {
+    ...summary,
+    pools: ownedPools,
+    clockAheadMs: Math.round(wallMs - (sentAtMs + Date.now()) / 2),
+  };
 }
 
 // A node's alarms, as other members may ask for them: CBOR `[[code, message], ...]`. They are only for display.
 
 /** The limits on the number of alarms and on a message's length. They keep the reply within a 64 KiB frame. */
-const [maxAlarms, maxMessage] = [24, 800];
+const [maxAlarms, maxMessageLength] = [24, 800];
 
-const shape = z.array(z.tuple([z.string().max(32), z.string().max(maxMessage)])).max(maxAlarms);
+const alarmsSchema = z
+  .array(z.tuple([z.string().max(32), z.string().max(maxMessageLength)]))
+  .max(maxAlarms);
 
 /** This node's alarms, encoded for another member. */
 export function encodeOwnAlarms(parts: Parts): Uint8Array {
@@ -95,14 +101,14 @@ export function encodeOwnAlarms(parts: Parts): Uint8Array {
 /** Encodes alarms for another member. If there are too many, it keeps at least the first alarm of each code. */
 export function encodeAlarms(alarms: readonly NodeAlarm[]): Uint8Array {
   const codes = [...new Set(alarms.map(({ code }) => code))];
-  const firsts = codes.flatMap((code) => alarms.find((each) => each.code === code) ?? []);
-  const selected = [...new Set([...firsts, ...alarms])].slice(0, maxAlarms);
-  return encode(selected.map(({ code, message }) => [code, message.slice(0, maxMessage)]));
+  const firstPerCode = codes.flatMap((code) => alarms.find((each) => each.code === code) ?? []);
+  const selected = [...new Set([...firstPerCode, ...alarms])].slice(0, maxAlarms);
+  return encode(selected.map(({ code, message }) => [code, message.slice(0, maxMessageLength)]));
 }
 
 /** Decodes another member's alarms. Returns undefined if the bytes are malformed. */
 export function readAlarms(bytes: Uint8Array): readonly NodeAlarm[] | undefined {
-  return decodeAnswer(shape, bytes)?.map(([code, message]) => ({ code, message }));
+  return decodeAnswer(alarmsSchema, bytes)?.map(([code, message]) => ({ code, message }));
 }
 
 /** The alarms of a member; undefined if it is unknown, unreachable, or of a release that does not report them. */

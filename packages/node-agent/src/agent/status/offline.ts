@@ -14,7 +14,7 @@ import {
 } from '@hedgerow/core/internal/offline';
 import type { OfflineStatus, Status } from '../../contract/status.ts';
 import type { Parts } from '../runtime/parts.ts';
-import { namedIn } from './peers.ts';
+import { namedMember } from './peers.ts';
 import { commandLineName } from './recovery.ts';
 
 type Sources = Pick<Parts, 'env' | 'shell'>;
@@ -24,42 +24,42 @@ export function offlineStatus(sources: Sources): Pick<Status, 'offline'> {
   const { env } = sources;
   const { state } = sources.shell;
   const blocks = offlineBlocksOf(state, env);
-  const wantedOf = (name: string): number => {
-    const ofPool = blocks.filter(({ pool }) => pool === name);
+  const wantedBlockCount = (name: string): number => {
+    const poolBlocks = blocks.filter(({ pool }) => pool === name);
     // A draining node takes no new offline blocks.
-    if (isDraining(state)) return ofPool.length;
-    return offlineCount(state, name) + ofPool.filter((each) => isStatic(state, each)).length;
+    if (isDraining(state)) return poolBlocks.length;
+    return offlineCount(state, name) + poolBlocks.filter((each) => isStatic(state, each)).length;
   };
-  const wanted = Math.max(0, ...[...state.pools.keys()].map(wantedOf));
+  const wanted = Math.max(0, ...[...state.pools.keys()].map(wantedBlockCount));
   if (wanted === 0) return {};
   const pinned = pinnedBlocksOf(state, env);
-  const term =
+  const validity =
     blocks.length === 0 ? ({ state: 'unconfirmed' } as const) : offlineValidity(state, env);
-  const expires = 'untilMs' in term && pinned.length === 0;
-  const usable = isServingOffline(state) ? 'in-use' : 'standby';
+  const expires = 'untilMs' in validity && pinned.length === 0;
+  const usableState = isServingOffline(state) ? 'in-use' : 'standby';
   return {
     offline: {
       wanted,
       blocks,
-      state: term.state === 'valid' || pinned.length > 0 ? usable : term.state,
-      ...(expires && { until: isoTime(term.untilMs) }),
+      state: validity.state === 'valid' || pinned.length > 0 ? usableState : validity.state,
+      ...(expires && { until: isoTime(validity.untilMs) }),
       ...(state.offline?.isFitted && { isAuto: true }),
-      ...(state.offline?.pins && { pinned, ...awaited(sources) }),
+      ...(state.offline?.pins && { pinned, ...pinAwaitsField(sources) }),
     },
   };
 }
 
-function awaited({ shell: { state }, env }: Sources): Pick<OfflineStatus, 'pinAwaits'> {
+function pinAwaitsField({ shell: { state }, env }: Sources): Pick<OfflineStatus, 'pinAwaits'> {
   const members = membersBlockingPins({ state, env });
-  const pinAwaits = members.map((member) => commandLineName(env.replica.members, member));
-  return pinAwaits.length === 0 ? {} : { pinAwaits };
+  const awaitedNames = members.map((member) => commandLineName(env.replica.members, member));
+  return awaitedNames.length === 0 ? {} : { pinAwaits: awaitedNames };
 }
 
 /** The forgotten members that still pin blocks. */
 export function pinStatus(sources: Sources): Pick<Status, 'pins'> {
   const { env } = sources;
   const pins = departedPins(env).map(({ member, blocks }) => ({
-    ...namedIn(env, member),
+    ...namedMember(env, member),
     blocks,
     command: reuseCommand(sources, member),
   }));
@@ -85,16 +85,16 @@ export function isPinning({ replica }: Sources['env'], text: string): boolean {
 export function waitingForOffline({ shell: { state }, env }: Sources): readonly Waiting[] {
   if (state.booted || offlineBlocksOf(state, env).length === 0) return [];
   if (pinnedBlocksOf(state, env).length > 0) return [];
-  const term = offlineValidity(state, env);
-  if (term.state === 'expired')
-    return [waiting('start', 'offline-expired', { time: isoTime(term.untilMs) })];
-  if (term.state !== 'clock-behind') return [];
-  return [waiting('start', 'offline-clock', { time: isoTime(term.seenAtMs) })];
+  const validity = offlineValidity(state, env);
+  if (validity.state === 'expired')
+    return [waiting('start', 'offline-expired', { time: isoTime(validity.untilMs) })];
+  if (validity.state !== 'clock-behind') return [];
+  return [waiting('start', 'offline-clock', { time: isoTime(validity.seenAtMs) })];
 }
 
 /** The latest time that a `Date` can hold. A very long hold-down ends after it. */
-const lastMs = 8.64e15;
+const maxDateMs = 8.64e15;
 
 function isoTime(ms: number): string {
-  return new Date(Math.min(ms, lastMs)).toISOString().replace(/\.\d+Z$/, 'Z');
+  return new Date(Math.min(ms, maxDateMs)).toISOString().replace(/\.\d+Z$/, 'Z');
 }

@@ -5,25 +5,26 @@ import type { NamedMember } from '../../contract/members.ts';
 import type { Parts } from '../runtime/parts.ts';
 
 /** True for a member of a large cluster that this node neither stays connected to nor has failed to reach. It may be alive or not. */
-export function isApart(
+export function isUnconnectedByDesign(
   { shell: { state }, env }: Pick<Parts, 'shell' | 'env'>,
   member: MemberId,
 ): boolean {
   const { stayConnectedTo } = state;
-  const isLetGo = stayConnectedTo !== undefined && !stayConnectedTo.has(member);
-  return isLetGo && seemsAlive({ state, env }, member);
+  const isOutsidePeerSet = stayConnectedTo !== undefined && !stayConnectedTo.has(member);
+  return isOutsidePeerSet && seemsAlive({ state, env }, member);
 }
 
 /** The members to which this node should be connected, and is not. */
 export function unreachableMembers(parts: Pick<Parts, 'shell' | 'env'>): readonly MemberId[] {
   const { member: self, peers } = parts.shell.state;
   return [...parts.env.replica.present.keys()].filter(
-    (member) => member !== self && !peers.get(member)?.connected && !isApart(parts, member),
+    (member) =>
+      member !== self && !peers.get(member)?.connected && !isUnconnectedByDesign(parts, member),
   );
 }
 
 /** Milliseconds since the member's last message or disconnection, whichever is later. `null` if never in contact. */
-export function silentFor(
+export function msSinceContact(
   { shell, env }: Pick<Parts, 'shell' | 'env'>,
   member: MemberId,
 ): number | null {
@@ -33,6 +34,6 @@ export function silentFor(
 }
 
 /** A member with its announced name, which is empty until it has started. */
-export function namedIn({ replica }: Parts['env'], member: MemberId): NamedMember {
+export function namedMember({ replica }: Parts['env'], member: MemberId): NamedMember {
   return { member, name: replica.members.get(member)?.name ?? '' };
 }

@@ -9,7 +9,7 @@ import {
 } from '@hedgerow/core/internal/recovery';
 import type { Pool } from '@hedgerow/core/pool';
 import type { PoolStatus } from '../../contract/status.ts';
-import { isBlockClosed, type PoolSources, unavailableHere } from '../runtime/poolsHere.ts';
+import { isBlockClosed, type PoolSources, unavailableOnNode } from '../runtime/poolsHere.ts';
 import { reportedSize } from './mapReport.ts';
 import { reuseCommand } from './offline.ts';
 
@@ -20,7 +20,7 @@ export function poolStatus(sources: PoolSources, pool: Pool): PoolStatus {
   const { blocks } = shell.state;
   // Do not subtract closed blocks from the free space. Otherwise a quarantined node would show no reserve, and its pool
   // would look full.
-  const excluded = unavailableHere(sources, pool)
+  const excluded = unavailableOnNode(sources, pool)
     .filter(({ cause }) => cause !== 'closed')
     .map(({ prefix }) => prefix);
   const holdings = shownHoldings(shell.state, env.nowMs)
@@ -30,17 +30,25 @@ export function poolStatus(sources: PoolSources, pool: Pool): PoolStatus {
       const size = reportedSize(prefix);
       // Omit the count of usable addresses for the reserve, and where it is not known yet. It is unknown for a block
       // that the agent found in the run directory and has not reopened.
-      const some =
+      const usableField =
         use === 'reserve' || !(usable || phase === 'open') ? {} : { usable: usable ?? 0 };
       const isClosed = isBlockClosed(shell.state, { pool: name, prefix });
-      return { prefix, version, use, used, size, ...some, ...(isClosed ? { closed: true } : {}) };
+      return {
+        prefix,
+        version,
+        use,
+        used,
+        size,
+        ...usableField,
+        ...(isClosed ? { closed: true } : {}),
+      };
     });
   const { committed } = freeOf(shell.state, name);
   const reserve = holdings
     .filter(({ use }) => use === 'reserve')
     .flatMap(({ prefix }) => subtract(prefixOf(prefix), excluded))
     .reduce((sum, part) => Math.min(sum + sizeNumber(part), Number.MAX_SAFE_INTEGER), 0);
-  const heldMs = holdDownLeftMs(shell.state, name, env.nowMs);
+  const holdDownMs = holdDownLeftMs(shell.state, name, env.nowMs);
   const holdDownCommands = holdDownFormerOwners(shell.state, env, name).map((member) =>
     reuseCommand(sources, member),
   );
@@ -53,7 +61,7 @@ export function poolStatus(sources: PoolSources, pool: Pool): PoolStatus {
     ...{ name, prefix, blockLength, holdings, free: { committed, reserve } },
     ...(durable > 0 && { durableAddresses: durable }),
     ...(pool.disabled === true ? { disabled: true } : {}),
-    ...(heldMs === undefined ? {} : { holdDownLeftMs: heldMs }),
+    ...(holdDownMs === undefined ? {} : { holdDownLeftMs: holdDownMs }),
     ...(holdDownCommands.length > 0 && { holdDownCommands }),
     ...(isHoldDownExtended(shell.state, name) ? { holdDownExtended: true } : {}),
   };

@@ -11,7 +11,7 @@ import type { Parts } from '../runtime/parts.ts';
 import { missingHostsText, waitsForHosts } from './missingHosts.ts';
 import { removalAdvice } from './recovery.ts';
 
-const noContainers =
+const noContainersReason =
   'it serves no containers: name another pool, or allocate with `hedgerow addr add`';
 
 /** True if a node in this state allocates addresses. An `isolated` node does, from its open blocks. */
@@ -20,7 +20,7 @@ export function isAllocatingState(state: Status['state'] | undefined): boolean {
 }
 
 /** A start tries this long to reach its guardians before it counts as cut off. Milliseconds. */
-const connectingMs = 5_000;
+const connectGraceMs = 5_000;
 
 /**
  * True if this start reaches no quorum, but allocates from the blocks that an earlier start left open. Its state
@@ -31,7 +31,7 @@ export function servesUnconfirmed({
   runDirectory,
   startedMs,
 }: Pick<Parts, 'shell' | 'runDirectory' | 'startedMs'>): boolean {
-  if (performance.now() - startedMs < connectingMs || !isCutOff(state)) return false;
+  if (performance.now() - startedMs < connectGraceMs || !isCutOff(state)) return false;
   if (state.quarantined || state.isLeaving || isIsolated(state)) return false;
   if (runDirectory.hasExpired()) return false;
   return [...state.blocks.values()].some(
@@ -43,7 +43,7 @@ export function servesUnconfirmed({
  * Builds a pool's entry in agent.json. It says whether the node is ready without an open block, and why the latest
  * search for space found none.
  */
-function supplyNote(state: NodeState, pool: string): Readiness['pools'][string] {
+function poolSupplyEntry(state: NodeState, pool: string): Readiness['pools'][string] {
   const { quarantined, isLeaving, small, onDemand, searches } = state;
   if (quarantined || isLeaving) return {};
   const isOnDemand = small?.has(pool) === true || onDemand?.has(pool) === true;
@@ -82,17 +82,18 @@ export function readinessOf(
   const pools: Record<string, Readiness['pools'][string]> = {};
   const alarms = status.alarms.map(({ message }) => message);
   // A quarantined node gets no more space, so the plugin's error must name the alarms.
-  const stop = shell.state.quarantined ? alarms.join('; ') : '';
+  const quarantineReason = shell.state.quarantined ? alarms.join('; ') : '';
   for (const { name } of all) {
     const space = status.waiting.find((each) => each.code === 'space' && each.pool === name);
     const missing = space && waitsForHosts(status.state, space) ? outage : undefined;
-    const reason = stop || missing || space?.message;
+    const reason = quarantineReason || missing || space?.message;
     const isBlocked = space?.cause === 'no-quorum' || space?.cause === 'storage';
-    const why = reason === undefined ? {} : { reason, ...(isBlocked ? { isBlocked } : {}) };
-    pools[name] = { ...why, ...supplyNote(shell.state, name) };
+    const reasonFields =
+      reason === undefined ? {} : { reason, ...(isBlocked ? { isBlocked } : {}) };
+    pools[name] = { ...reasonFields, ...poolSupplyEntry(shell.state, name) };
   }
   for (const { name } of status.sharedNames?.pools ?? [])
-    pools[name] = { isDurableOnly: true, reason: noContainers };
+    pools[name] = { isDurableOnly: true, reason: noContainersReason };
   const ready = isAllocatingState(status.state);
   const confirmed = areBlocksConfirmed(shell.state);
   const offlineUntilMs = shell.state.offline?.untilMs;

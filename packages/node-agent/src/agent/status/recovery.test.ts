@@ -1,6 +1,6 @@
 import { recoveryStep } from '@hedgerow/core/internal/diagnostics';
 import { expect, test } from 'vitest';
-import { commandLineName, sparing } from './recovery.ts';
+import { commandLineName, spareAnsweringMembers } from './recovery.ts';
 
 test.each([
   ['a unique name', 'birch.example-1', 'birch.example-1'],
@@ -25,13 +25,15 @@ test('a recovery plan forgets no member that still answers', () => {
     { action: 'forget', members: ['Kb'] },
     { action: 'force-forget', members: ['Kb', 'Kc'] },
   ] as const;
-  expect(sparing(blocked, new Set(['Kd']))).toEqual(blocked);
-  expect(sparing(blocked, new Set(['Kb']))).toEqual([
+  expect(spareAnsweringMembers(blocked, new Set(['Kd']))).toEqual(blocked);
+  expect(spareAnsweringMembers(blocked, new Set(['Kb']))).toEqual([
     { action: 'repair-connection', members: ['Kb'] },
     { action: 'check-others', members: ['Kc'] },
     { action: 'reconnect', members: ['Kc'] },
   ]);
-  expect(sparing([{ action: 'forget', members: ['Kb', 'Kc'] }], new Set(['Kb']))).toEqual([
+  expect(
+    spareAnsweringMembers([{ action: 'forget', members: ['Kb', 'Kc'] }], new Set(['Kb'])),
+  ).toEqual([
     { action: 'repair-connection', members: ['Kb'] },
     { action: 'forget', members: ['Kc'] },
   ]);

@@ -32,8 +32,8 @@ export function removalReport(parts: Sources, { lost }: RemovalRequest = {}): Re
     const names = step.members.map((member) => commandLineName(members, member));
     if (operator === undefined || step.action === 'force-forget' || step.action === 'revoke')
       return { ...step, names, needsKey: true };
-    const place = operator !== self && { runOn: commandLineName(members, operator) };
-    return { ...step, names, needsKey: false, ...place };
+    const runOnField = operator !== self && { runOn: commandLineName(members, operator) };
+    return { ...step, names, needsKey: false, ...runOnField };
   });
   return { ...plan, steps };
 }
@@ -49,12 +49,15 @@ function isKeyStored({ options }: Sources): boolean {
 }
 
 /** Builds the recovery plan for the status. The agent does that only on request, because it reads all members. */
-export function recoveryOf(parts: Sources): Pick<Status, 'hasOpenBlock' | 'recovery'> {
+export function recoveryStatus(parts: Sources): Pick<Status, 'hasOpenBlock' | 'recovery'> {
   const { env } = parts;
   const { state } = parts.shell;
   const { members, admissions } = env.replica;
   const answering = answeringMembers(parts);
-  const plan = sparing(remediesOf(state, env, parts.reports.unknownMembers?.()), answering);
+  const plan = spareAnsweringMembers(
+    remediesOf(state, env, parts.reports.unknownMembers?.()),
+    answering,
+  );
   const reasons = plan[0]?.members.flatMap((member) => answering.get(member) ?? []) ?? [];
   const context = {
     nameOf: (member: MemberId): string => commandLineName(members, member),
@@ -77,17 +80,22 @@ export function recoveryOf(parts: Sources): Pick<Status, 'hasOpenBlock' | 'recov
  * then says to repair their connections. It omits the power-off and the force-forget, because a force-forget must name
  * every unreachable member.
  */
-export function sparing(
+export function spareAnsweringMembers(
   plan: readonly Remedy[],
   answering: Pick<ReadonlySet<MemberId>, 'has'>,
 ): readonly Remedy[] {
-  const spared = new Set(plan.flatMap(({ members }) => members).filter((id) => answering.has(id)));
-  if (spared.size === 0) return plan;
+  const reachableInPlan = new Set(
+    plan.flatMap(({ members }) => members).filter((id) => answering.has(id)),
+  );
+  if (reachableInPlan.size === 0) return plan;
   const rest = plan
     .filter(({ action }) => action !== 'force-forget' && action !== 'power-off')
-    .map(({ action, members }) => ({ action, members: members.filter((id) => !spared.has(id)) }))
+    .map(({ action, members }) => ({
+      action,
+      members: members.filter((id) => !reachableInPlan.has(id)),
+    }))
     .filter(({ members }) => members.length > 0);
-  return [{ action: 'repair-connection', members: [...spared] }, ...rest];
+  return [{ action: 'repair-connection', members: [...reachableInPlan] }, ...rest];
 }
 
 /** The member's name if it can mean no other member, and otherwise its id. Replaced machines often reuse a name. */

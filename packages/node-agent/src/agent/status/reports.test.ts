@@ -6,9 +6,9 @@ import { describe, expect, it } from 'vitest';
 import { version } from '../../support/version.ts';
 import type { Parts } from '../runtime/parts.ts';
 import { emptyReports } from '../runtime/taskReports.ts';
-import { aboutOf, readAbout } from './about.ts';
+import { decodeSummary, encodeOwnSummary } from './about.ts';
 import { readinessOf } from './readiness.ts';
-import { statusOf, withNames } from './reports.ts';
+import { statusOf, withMemberNames } from './reports.ts';
 
 const pools: readonly Pool[] = [
   { name: 'default', prefix: '10.0.0.0/16', blockLength: 26, subnet: 'pool' },
@@ -65,10 +65,10 @@ function node({
     sharedNames: { status: () => undefined },
     runDirectory: { hasExpired: () => false, problems: () => [] },
     routeProblems: () => [],
-    blind: new Map(),
+    failedChecks: new Map(),
     findings: {
       addresses: [],
-      near: { routers: [] },
+      localNetwork: { routers: [] },
       held: [],
       foreign: { machines: [], reports: [], warnings: [] },
     },
@@ -196,7 +196,7 @@ describe('the status of a node', () => {
 
 it("a node's report to other members has its version, its clock and its pool usage", () => {
   const unused = { used: 0, free: 0, blocks: [] };
-  expect(readAbout(aboutOf(node(), 1_700_000_000_000))).toEqual({
+  expect(decodeSummary(encodeOwnSummary(node(), 1_700_000_000_000))).toEqual({
     version,
     upMs: expect.any(Number),
     wallMs: 1_700_000_000_000,
@@ -209,14 +209,14 @@ it("a node's report to other members has its version, its clock and its pool usa
 
 it('withNames replaces member ids with names, where it knows them', () => {
   const parts = node();
-  expect(withNames(parts, 'Kb asked Kc, then Kb again, and Kd')).toBe(
+  expect(withMemberNames(parts, 'Kb asked Kc, then Kb again, and Kd')).toBe(
     'birch asked cedar, then birch again, and Kd',
   );
 });
 
 it('withNames keeps the member id in a multiaddr', () => {
   const address = '/ip4/192.0.2.1/tcp/4001/p2p/Kb';
-  expect(withNames(node(), `Kb is at ${address}`)).toBe(`birch is at ${address}`);
+  expect(withMemberNames(node(), `Kb is at ${address}`)).toBe(`birch is at ${address}`);
 });
 
 it('advice about membership is in membershipWarnings, and not in warnings', () => {
@@ -240,14 +240,14 @@ it.each(['n2;date', '$(date)', 'a`date`', '--now', 'a"b', '*'])(
   (name) => {
     const parts = node();
     (parts.env.replica.members as Map<string, unknown>).set('Kb', { name });
-    expect(withNames(parts, 'run `hedgerow forget Kb`')).toBe('run `hedgerow forget Kb`');
+    expect(withMemberNames(parts, 'run `hedgerow forget Kb`')).toBe('run `hedgerow forget Kb`');
   },
 );
 
 it('a command with --now has the id of a member whose name another has taken', () => {
   const parts = node();
   (parts.env.replica.members as Map<string, unknown>).set('Knew', { name: 'birch' });
-  expect(withNames(parts, 'Kc: `hedgerow forget Kb --now`')).toBe(
+  expect(withMemberNames(parts, 'Kc: `hedgerow forget Kb --now`')).toBe(
     'cedar: `hedgerow forget Kb --now`',
   );
 });

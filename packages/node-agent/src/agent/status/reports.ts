@@ -29,27 +29,27 @@ import { forwardingProblems } from '../../host/machine/forwarding.ts';
 import { type RouteProblem, routeModeOf } from '../../host/network/index.ts';
 import { shortId } from '../../support/text.ts';
 import { version } from '../../support/version.ts';
-import { isSetUpByUp, messageFor } from '../runtime/audience.ts';
-import { heldInForce } from '../runtime/findings.ts';
-import { listenOf } from '../runtime/network.ts';
-import { otherClusters } from '../runtime/otherClusters.ts';
+import { isSetUpByUp, rewordMessage } from '../runtime/audience.ts';
+import { effectiveHeldAddresses } from '../runtime/findings.ts';
+import { listenAddresses } from '../runtime/network.ts';
+import { otherClusterAlarms } from '../runtime/otherClusters.ts';
 import type { Parts } from '../runtime/parts.ts';
 import { drainStatus } from './drains.ts';
 import { duplicateAlarms } from './duplicates.ts';
 import { migrationsInForce } from './migrations.ts';
 import { noticeFields } from './notices.ts';
 import { isPinning, offlineStatus, pinStatus, waitingForOffline } from './offline.ts';
-import { isApart, namedIn, silentFor } from './peers.ts';
+import { isUnconnectedByDesign, msSinceContact, namedMember } from './peers.ts';
 import { poolStatus } from './poolStatus.ts';
 import { commandLineName, removalAdvice } from './recovery.ts';
-import { alarmsForNames, waitingForNames, withReplica } from './sharedNames.ts';
-import { dialsOf, unlessClone, whileDialling, withCounts } from './waiting.ts';
+import { alarmsForNames, stateWithNameLog, waitingForNames } from './sharedNames.ts';
+import { emptyIfClone, markAsConnecting, summarizeSimilar, waitingForDials } from './waiting.ts';
 import { outsideZoneOf } from './zones.ts';
 
 /** The parts that the status is read from. */
 export type StatusSources = Pick<
   Parts,
-  | 'blind'
+  | 'failedChecks'
   | 'env'
   | 'findings'
   | 'genesis'
@@ -68,8 +68,8 @@ export type StatusSources = Pick<
   | 'tunnel'
 >;
 
-/** What `hedgerow status` shows. If `among` is given, it lists only those peers. */
-export function statusOf(parts: StatusSources, among?: ReadonlySet<MemberId>): Status {
+/** What `hedgerow status` shows. If `onlyPeers` is given, it lists only those peers. */
+export function statusOf(parts: StatusSources, onlyPeers?: ReadonlySet<MemberId>): Status {
   const { shell, env, genesis, pools, state, name, routeProblems } = parts;
   const node = shell.state;
   const others = env.replica.present.size - (env.replica.present.has(node.member) ? 1 : 0);
@@ -77,16 +77,18 @@ export function statusOf(parts: StatusSources, among?: ReadonlySet<MemberId>): S
   const foreign = parts.findings.foreign.reports;
   const pending = [
     ...waitingForOffline(parts),
-    ...waitingOf(node, env).map((each) => whileDialling(dials, withAllocation(parts, each))),
+    ...waitingOf(node, env).map((each) =>
+      markAsConnecting(dials, withAllocationState(parts, each)),
+    ),
     ...waitingForNames(parts),
     ...waitingForHoldDowns(node),
-    ...dialsOf(dials, isLast(parts)),
+    ...waitingForDials(dials, isLastMember(parts)),
     ...parts.runDirectory.problems(),
     ...routeProblems().map(routeWaiting),
-    ...forwarding(parts),
+    ...forwardingWaits(parts),
     ...waitingForHeld(parts),
     ...waitingForUnclaimed(parts),
-    ...parts.blind.values(),
+    ...parts.failedChecks.values(),
   ];
   return {
     member: node.member,
@@ -96,28 +98,28 @@ export function statusOf(parts: StatusSources, among?: ReadonlySet<MemberId>): S
     zone: parts.options.zone ?? '',
     version,
     upMs: Math.round(performance.now() - parts.startedMs),
-    listen: listenOf(parts.options),
+    listen: listenAddresses(parts.options),
     routes: routeModeOf(parts.options).name,
     ...(parts.tunnel && { tunnel: parts.tunnel.status() }),
-    ...withReplica(parts, phaseOf(node, others + 1)),
+    ...stateWithNameLog(parts, phaseOf(node, others + 1)),
     pools: pools.map((pool) => ({ ...poolStatus(parts, pool), ...outsideZoneOf(parts, pool) })),
     guardians: guardianStatus(parts),
-    peers: peersOf(parts, among),
-    waiting: withCounts(unlessClone(node, pending)).map((each) =>
-      described(parts, 'waiting', withRemoval(parts, each)),
+    peers: peersOf(parts, onlyPeers),
+    waiting: summarizeSimilar(emptyIfClone(node, pending)).map((each) =>
+      withAdvice(parts, 'waiting', withRemovalAdvice(parts, each)),
     ),
     alarms: [
       ...duplicateAlarms(parts),
       ...alarmsOf(node),
       ...(parts.reports.failedVotes ?? []),
-      ...otherClusters(dials),
+      ...otherClusterAlarms(dials),
       ...alarmsForNames(parts),
-    ].map(({ member, countsLive, ...each }) => described(parts, 'alarm', each)),
-    ...noticeFields(parts, among === undefined, pending),
+    ].map(({ member, countsLive, ...each }) => withAdvice(parts, 'alarm', each)),
+    ...noticeFields(parts, onlyPeers === undefined, pending),
     ...migrationsInForce(parts),
     ...offlineStatus(parts),
     ...pinStatus(parts),
-    ...(among === undefined && drainStatus(parts)),
+    ...(onlyPeers === undefined && drainStatus(parts)),
     ...(parts.runDirectory.hasExpired() && { areBlocksExpired: true }),
     ...(foreign.length === 0 ? {} : { foreign }),
   };
@@ -127,7 +129,7 @@ export function statusOf(parts: StatusSources, among?: ReadonlySet<MemberId>): S
  * Corrects the waiting entry `quorum` if no pool serves containers, or plugins have already stopped allocating. Only
  * the run directory knows when an earlier start last confirmed the blocks, so the reducer cannot tell.
  */
-function withAllocation({ pools, runDirectory }: StatusSources, entry: Waiting): Waiting {
+function withAllocationState({ pools, runDirectory }: StatusSources, entry: Waiting): Waiting {
   if (entry.code !== 'quorum' || entry.cause !== 'unreachable') return entry;
   const args = entry.args as WaitingArguments['quorum']['unreachable'];
   if (pools.length === 0)
@@ -137,7 +139,7 @@ function withAllocation({ pools, runDirectory }: StatusSources, entry: Waiting):
 }
 
 /** Gives the entries that advise a removal the command of the plan. */
-function withRemoval(parts: StatusSources, entry: Waiting): Waiting {
+function withRemovalAdvice(parts: StatusSources, entry: Waiting): Waiting {
   const { code, cause } = entry;
   // A replica of the library is told about `alone` instead, and `remove` chooses its own order.
   if (parts.pools.length === 0) return entry;
@@ -158,17 +160,17 @@ function withRemoval(parts: StatusSources, entry: Waiting): Waiting {
 }
 
 /** Replaces the member ids in the message with names, and adds the advice from the catalogue of diagnostics. */
-function described<Entry extends Waiting>(
+function withAdvice<Entry extends Waiting>(
   parts: StatusSources,
   kind: 'alarm' | 'waiting',
   entry: Entry,
 ): Entry & StatusAdvice {
-  const forUp = isSetUpByUp(parts.options) ? adviceForUp(entry) : {};
+  const upAdvice = isSetUpByUp(parts.options) ? adviceForUp(entry) : {};
   return {
     ...entry,
     ...adviceFor(kind, entry.code, entry.cause),
-    ...forUp,
-    message: withNames(parts, forUp.message ?? entry.message),
+    ...upAdvice,
+    message: withMemberNames(parts, upAdvice.message ?? entry.message),
   };
 }
 
@@ -182,19 +184,19 @@ function guardianStatus({ shell, env }: StatusSources): GuardianStatus {
   const { epoch, members, quorum, reachable } = guardiansOf(shell.state);
   const { member: self, peers } = shell.state;
   const connections = members.map((member) => ({
-    ...namedIn(env, member),
+    ...namedMember(env, member),
     connected: member === self || peers.get(member)?.connected === true,
   }));
   return { epoch, members, quorum, reachable, connections };
 }
 
 /** The other members. Departed ones are listed only while they are in contact, because an operator must stop them. */
-function peersOf(parts: StatusSources, among?: ReadonlySet<MemberId>): readonly PeerStatus[] {
+function peersOf(parts: StatusSources, onlyPeers?: ReadonlySet<MemberId>): readonly PeerStatus[] {
   const { shell, env } = parts;
   const { members, present, registers, admissions } = env.replica;
   const { member: self, peers } = shell.state;
-  const knocking = new Set(turnedAway({ state: shell.state, env }));
-  const wanted = among ?? new Set([...present.keys(), ...peers.keys(), ...knocking]);
+  const rejectedPeers = new Set(turnedAway({ state: shell.state, env }));
+  const wanted = onlyPeers ?? new Set([...present.keys(), ...peers.keys(), ...rejectedPeers]);
   const known = [...wanted].filter(
     (each) => each !== self && (members.has(each) || peers.has(each)),
   );
@@ -203,19 +205,19 @@ function peersOf(parts: StatusSources, among?: ReadonlySet<MemberId>): readonly 
     const isDeparted = registers.isGone(member);
     // List a departed member only if it is connected or tries to connect. A member that was revoked and then forgotten
     // cannot connect, but its attempts show that it still runs.
-    if (isDeparted && !connected && !knocking.has(member)) return [];
+    if (isDeparted && !connected && !rejectedPeers.has(member)) return [];
     const name = members.get(member)?.name ?? '';
-    const lastHeardMs = silentFor(parts, member);
-    const apart = !connected && isApart(parts, member);
+    const lastHeardMs = msSinceContact(parts, member);
+    const isUnconnected = !connected && isUnconnectedByDesign(parts, member);
     const revoked = !isDeparted && admissions.isRevoked(member);
     const durable = knownDurableCount(parts.shell.state, parts.env, member);
-    const more = {
+    const flags = {
       ...(durable > 0 && { durable }),
       ...(isDeparted ? { gone: isDeparted } : {}),
-      ...(apart ? { apart } : {}),
+      ...(isUnconnected ? { apart: isUnconnected } : {}),
       ...(revoked ? { revoked } : {}),
     };
-    const peer = { member, name, connected, lastHeardMs, ...more };
+    const peer = { member, name, connected, lastHeardMs, ...flags };
     const forgetInMs = parts.reports.forgetInMs?.(peer);
     return [forgetInMs === undefined ? peer : { ...peer, forgetInMs }];
   });
@@ -227,7 +229,7 @@ function waitingForHeld({ reports }: StatusSources): Status['waiting'] {
 }
 
 function waitingForUnclaimed({ env, findings, pools }: StatusSources): Status['waiting'] {
-  const all = heldInForce(env, findings.held);
+  const all = effectiveHeldAddresses(env, findings.held);
   return pools.flatMap(({ name: pool }) => {
     const addresses = all
       .filter((each) => each.pool === pool)
@@ -236,32 +238,32 @@ function waitingForUnclaimed({ env, findings, pools }: StatusSources): Status['w
   });
 }
 
-function forwarding({ options, pools, routes: kernel }: StatusSources): Status['waiting'] {
+function forwardingWaits({ options, pools, routes: kernel }: StatusSources): Status['waiting'] {
   if (!routeModeOf(options).writesRoutes || kernel?.turnsOnForwarding()) return [];
   const routed = pools.filter(({ routes }) => routes !== 'none');
   return forwardingProblems(routed);
 }
 
 /** Matches any member id, known or not. */
-const idShape = /^12D3KooW\w{44}$/;
+const memberIdPattern = /^12D3KooW\w{44}$/;
 
 /**
  * Replaces the member ids in a message with names. An id without a name is shortened, and one whose name is unsafe in a
  * command stays whole. Also applies `reword`, which spells options as the agent's user knows them.
  */
-export function withNames(
+export function withMemberNames(
   { env, options }: Pick<Parts, 'env' | 'options'>,
   message: string,
 ): string {
-  const worded = messageFor(options, options.reword?.(message) ?? message);
+  const rewordedMessage = rewordMessage(options, options.reword?.(message) ?? message);
   // Leave ids after `/p2p/` unchanged, because a multiaddr can be dialled only with the whole id.
-  return worded.replace(/(?<!\/p2p\/)\b\w+/g, (word) => {
+  return rewordedMessage.replace(/(?<!\/p2p\/)\b\w+/g, (word) => {
     const name = env.replica.members.get(word)?.name;
     // Keep the whole id in a command if the member's name is also its successor's, or no longer known.
-    const isInCommand = worded.includes(`hedgerow forget ${word}`);
+    const isInCommand = rewordedMessage.includes(`hedgerow forget ${word}`);
     if (isInCommand || isPinning(env, word)) return commandLineName(env.replica.members, word);
     if (name) return shellSafeName(name, word);
-    return idShape.test(word) ? shortId(word) : word;
+    return memberIdPattern.test(word) ? shortId(word) : word;
   });
 }
 
@@ -276,7 +278,7 @@ export function countsOf({ reports, transport }: Pick<Parts, 'reports' | 'transp
 }
 
 /** True if this node is the last member of a cluster that once had others. */
-function isLast({ env: { replica }, shell }: StatusSources): boolean {
+function isLastMember({ env: { replica }, shell }: StatusSources): boolean {
   const { members, present, admissions } = replica;
   const self = shell.state.member;
   for (const member of present.keys())

@@ -7,11 +7,11 @@ import type { Parts } from '../runtime/parts.ts';
 import { durablePools } from '../runtime/poolKinds.ts';
 import { isAllocatingState } from './readiness.ts';
 
-type Needs = Pick<Parts, 'env' | 'pools' | 'sharedNames' | 'shell'>;
+type Dependencies = Pick<Parts, 'env' | 'pools' | 'sharedNames' | 'shell'>;
 
 /** Returns the node's state for `status`, from the reducer's phase and the condition of the name log. */
-export function withReplica(
-  parts: Needs,
+export function stateWithNameLog(
+  parts: Dependencies,
   phase: Status['state'],
 ): Pick<Status, 'state' | 'sharedNames'> {
   const status = parts.sharedNames.status();
@@ -26,20 +26,20 @@ export function withReplica(
   const sharedNames = { state, ...(leader && { leader }), voters, pools };
   // Let the name log affect the node's state only if the node serves no containers, which do not depend on that log.
   if (parts.pools.length > 0) return { state: phase, sharedNames };
-  const own = phase === 'joining' && servesWithoutGuardians(parts, status) ? 'ready' : phase;
-  if (!isAllocatingState(own)) return { state: own, sharedNames };
+  const nodePhase = phase === 'joining' && servesWithoutGuardians(parts, status) ? 'ready' : phase;
+  if (!isAllocatingState(nodePhase)) return { state: nodePhase, sharedNames };
   if (isHandingOver) return { state: 'leaving', sharedNames };
-  return { state: hasJoined ? own : 'joining', sharedNames };
+  return { state: hasJoined ? nodePhase : 'joining', sharedNames };
 }
 
 /** True if the names have a quorum although this node's register has none. Two of five members can be most of its guardians. */
-function servesWithoutGuardians({ shell }: Needs, log: NameLogStatus): boolean {
+function servesWithoutGuardians({ shell }: Dependencies, log: NameLogStatus): boolean {
   const { reachable, quorum } = guardiansOf(shell.state);
   return reachable < quorum && log.state === 'serving' && log.unconfirmedBy.length === 0;
 }
 
 /** Returns the reasons why this replica of the name log does not serve all calls, or delays a `leave`. */
-export function waitingForNames({ sharedNames, shell }: Needs): readonly Waiting[] {
+export function waitingForNames({ sharedNames, shell }: Dependencies): readonly Waiting[] {
   const status = sharedNames.status();
   // Report nothing on a quarantined or departed node. It takes no part in the name log, so advice to start other
   // members would not help.

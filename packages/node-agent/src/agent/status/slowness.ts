@@ -4,11 +4,11 @@ import { loopDelays } from '../../support/loopDelay.ts';
 import { syncTimes, type Timings } from '../../support/timings.ts';
 
 /** A sync or a delay of the event loop counts as slow from this duration on. */
-const slowMs = 1000;
+const slowThresholdMs = 1000;
 /** The disk is slow if this many of the latest syncs were. The window is long, because an idle node rarely syncs. */
-const disk = { count: 3, windowMs: 300_000 };
+const diskThreshold = { count: 3, windowMs: 300_000 };
 /** The event loop is slow after this many stalls that add up to `totalMs`. */
-const loop = { count: 5, totalMs: 20_000, windowMs: 60_000 };
+const loopThreshold = { count: 5, totalMs: 20_000, windowMs: 60_000 };
 
 /** Returns at most one warning. The disk comes first, because its syncs also stall the event loop. */
 export function slowWarnings(
@@ -16,12 +16,12 @@ export function slowWarnings(
   syncs: Timings = syncTimes,
   delays: Timings = loopDelays,
 ): readonly Condition[] {
-  const slowSyncs = syncs.within(disk.windowMs).filter((ms) => ms >= slowMs);
-  if (slowSyncs.length >= disk.count)
+  const slowSyncs = syncs.within(diskThreshold.windowMs).filter((ms) => ms >= slowThresholdMs);
+  if (slowSyncs.length >= diskThreshold.count)
     return [warning('slow', 'disk', { path: stateDir, longestMs: maxDurationMs(slowSyncs) })];
-  const stalls = delays.within(loop.windowMs).filter((ms) => ms >= slowMs);
+  const stalls = delays.within(loopThreshold.windowMs).filter((ms) => ms >= slowThresholdMs);
   const totalMs = stalls.reduce((sum, ms) => sum + ms, 0);
-  if (stalls.length < loop.count || totalMs < loop.totalMs) return [];
+  if (stalls.length < loopThreshold.count || totalMs < loopThreshold.totalMs) return [];
   return [warning('slow', 'event-loop', { longestMs: maxDurationMs(stalls) })];
 }
 

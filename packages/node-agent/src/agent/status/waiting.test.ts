@@ -2,15 +2,15 @@ import { waiting } from '@hedgerow/core/internal/diagnostics';
 import { expect, it } from 'vitest';
 import type { DialFault } from '../../transport/types.ts';
 import type { Parts } from '../runtime/parts.ts';
-import { answeringMembers, dialsOf, whileDialling } from './waiting.ts';
+import { answeringMembers, markAsConnecting, waitingForDials } from './waiting.ts';
 
-type Dial = Parameters<typeof dialsOf>[0][number];
+type Dial = Parameters<typeof waitingForDials>[0][number];
 
 function dial(member: string, code: DialFault): Dial {
   return { member, addresses: [], connected: false, failures: 1, refusal: { code, message: code } };
 }
 
-const told = (...dials: readonly Dial[]) => dialsOf(dials);
+const told = (...dials: readonly Dial[]) => waitingForDials(dials);
 
 it('status suggests that the members have moved only if none answers at its known address', () => {
   const [birch, cedar] = [dial('birch', 'unreachable'), dial('cedar', 'no-answer')];
@@ -24,16 +24,16 @@ it('status suggests that the members have moved only if none answers at its know
 });
 
 it('status reports no failed connection once all other members have left', () => {
-  expect(dialsOf([dial('birch', 'unreachable')], true)).toEqual([]);
+  expect(waitingForDials([dial('birch', 'unreachable')], true)).toEqual([]);
 });
 
 it('blames the network for a missing guardian only after a dial has failed', () => {
   const missing = waiting('guardians', 'unreachable', { members: ['birch'] });
   const failed = dial('birch', 'no-answer');
   const first = { ...failed, failures: 0, refusal: undefined };
-  expect(whileDialling([first], missing).cause).toBe('connecting');
-  expect(whileDialling([failed], missing)).toBe(missing);
-  expect(whileDialling([], missing)).toBe(missing);
+  expect(markAsConnecting([first], missing).cause).toBe('connecting');
+  expect(markAsConnecting([failed], missing)).toBe(missing);
+  expect(markAsConnecting([], missing)).toBe(missing);
 });
 
 it('a member counts as running only if its own agent refused or attempted a connection', () => {

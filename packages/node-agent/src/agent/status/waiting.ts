@@ -10,14 +10,14 @@ import type { Parts } from '../runtime/parts.ts';
 type Dials = ReturnType<Parts['transport']['dials']>;
 
 /** Dial failures that suggest that no host is at the address. A host whose agent is down refuses the connection. */
-const isNowhere: ReadonlySet<string> = new Set(['unreachable', 'no-answer']);
+const noHostFaults: ReadonlySet<string> = new Set(['unreachable', 'no-answer']);
 
 /**
  * Returns a waiting entry for each member that cannot be dialed, and another if all members may have changed their
- * addresses. It returns none if `isLast` is true, which means that all other members have departed.
+ * addresses. It returns none if `isLastMember` is true, which means that all other members have departed.
  */
-export function dialsOf(dials: Dials, isLast: boolean = false): Status['waiting'] {
-  if (isLast) return [];
+export function waitingForDials(dials: Dials, isLastMember: boolean = false): Status['waiting'] {
+  if (isLastMember) return [];
   const failed = dials.flatMap(({ member, addresses, connected, refusal }) => {
     if (connected || refusal === undefined || refusal.code === 'self') return [];
     const target = member ?? addresses.join(', ');
@@ -27,7 +27,7 @@ export function dialsOf(dials: Dials, isLast: boolean = false): Status['waiting'
   });
   const haveMoved =
     dials.length > 0 &&
-    dials.every(({ connected, refusal }) => !connected && isNowhere.has(refusal?.code ?? ''));
+    dials.every(({ connected, refusal }) => !connected && noHostFaults.has(refusal?.code ?? ''));
   const distinct = new Map(failed.map((each) => [diagnosticKey(each), each]));
   return [...(haveMoved ? [waiting('connection', 'all-moved', {})] : []), ...distinct.values()];
 }
@@ -36,30 +36,30 @@ export function dialsOf(dials: Dials, isLast: boolean = false): Status['waiting'
  * Changes the cause of a waiting entry about unreachable guardians to `connecting`, if this node is dialling them all
  * and no dial has failed yet. That cause is not a fault.
  */
-export function whileDialling(dials: Dials, entry: Waiting): Waiting {
+export function markAsConnecting(dials: Dials, entry: Waiting): Waiting {
   if (entry.code !== 'guardians') return entry;
   const { members } = entry.args as WaitingArguments['guardians']['unreachable'];
   const isNew = (member: MemberId): boolean => {
-    const own = dials.filter((each) => each.member === member);
-    return own.length > 0 && own.every(({ failures }) => failures === 0);
+    const memberDials = dials.filter((each) => each.member === member);
+    return memberDials.length > 0 && memberDials.every(({ failures }) => failures === 0);
   };
   return members.every(isNew) ? waiting('guardians', 'connecting', { members }) : entry;
 }
 
 /** A clone waits for nothing. It has disconnected on purpose, so advice on its connections and quorum would mislead. */
-export function unlessClone(state: NodeState, entries: readonly Waiting[]): readonly Waiting[] {
+export function emptyIfClone(state: NodeState, entries: readonly Waiting[]): readonly Waiting[] {
   return isClone(state) ? [] : entries;
 }
 
 /** The dial failures which prove that an agent runs at the dialled address. */
-const fromAgent: ReadonlySet<string> = new Set([
+const agentAnsweredFaults: ReadonlySet<string> = new Set([
   'wrong-key',
   'other-version',
   'other-network',
   'not-admitted',
 ]);
 
-const knocking =
+const revokedStillDialsText =
   'it is revoked, and still tries to connect. Power it off; it can be forgotten two minutes later.';
 
 /** Members that are not connected although their agents answer, each with the reason and its remedy. */
@@ -73,10 +73,12 @@ export function answeringMembers({
   for (const { member, connected, refusal } of transport.dials()) {
     // Skip revoked members. This node blocks dials to them itself, so the failure says nothing about them.
     if (member === undefined || connected || admissions.isRevoked(member)) continue;
-    if (refusal !== undefined && fromAgent.has(refusal.code)) answering.set(member, refusal);
+    if (refusal !== undefined && agentAnsweredFaults.has(refusal.code))
+      answering.set(member, refusal);
   }
   for (const member of turnedAway({ state, env }))
-    if (admissions.isRevoked(member)) answering.set(member, { code: 'revoked', message: knocking });
+    if (admissions.isRevoked(member))
+      answering.set(member, { code: 'revoked', message: revokedStillDialsText });
   return answering;
 }
 
@@ -87,8 +89,8 @@ export function answeringMembers({
 const maxSeparateEntries = 3;
 
 /** Replaces the entries of each kind that has more than `maxSeparateEntries` with one summary. */
-export function withCounts(all: readonly Waiting[]): readonly Omit<Waiting, 'many'>[] {
-  const kinds = all.map(kindOf);
+export function summarizeSimilar(all: readonly Waiting[]): readonly Omit<Waiting, 'many'>[] {
+  const kinds = all.map(groupKey);
   const counts = new Map<string | undefined, number>();
   for (const kind of kinds) counts.set(kind, (counts.get(kind) ?? 0) + 1);
   const summarizedKinds = new Set<string>();
@@ -106,7 +108,7 @@ export function withCounts(all: readonly Waiting[]): readonly Omit<Waiting, 'man
  * Returns the key by which waiting entries are grouped. Unacknowledged grants are grouped by recipient, and failed
  * routes by their error. Other entries have no key.
  */
-function kindOf({ code, cause, member, args }: Waiting): string | undefined {
+function groupKey({ code, cause, member, args }: Waiting): string | undefined {
   if (code === 'acknowledgement') return `${code} ${member}`;
   const isRoute = code === 'route' || code === 'route-refused';
   return isRoute && cause === 'prefix' ? `${code} ${args?.['detail']}` : undefined;

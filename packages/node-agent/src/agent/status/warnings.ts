@@ -28,16 +28,16 @@ export function membershipWarnings({
   const sponsors = members.filter((member) => admissions.mayAdmit(member));
   const operators = sponsors.filter((member) => admissions.mayOrder(member));
   if (members.length < 2 && operators.length === members.length) return [];
-  const few = (['one', 'two'] as const)[admissions.authorities.current.length - 1];
-  const keys = few === undefined ? [] : [warning('few-keys', few, {})];
+  const keyCountWord = (['one', 'two'] as const)[admissions.authorities.current.length - 1];
+  const keyWarnings = keyCountWord === undefined ? [] : [warning('few-keys', keyCountWord, {})];
   const candidate = members.find((member) => !operators.includes(member));
-  if (operators.length > 1 || candidate === undefined) return keys;
+  if (operators.length > 1 || candidate === undefined) return keyWarnings;
   // Do not warn of too few operators until this node has synchronized its replicated set, which may still lack some.
-  if (!hasSynchronized({ state: shell.state, env })) return keys;
+  if (!hasSynchronized({ state: shell.state, env })) return keyWarnings;
   const args = { member: candidate, name: nameOf(candidate), sponsors: sponsors.map(nameOf) };
   const [operator] = operators.map(nameOf);
-  if (operator === undefined) return [warning('no-operator', 'none-left', args), ...keys];
-  return [warning('one-operator', 'only', { ...args, operator }), ...keys];
+  if (operator === undefined) return [warning('no-operator', 'none-left', args), ...keyWarnings];
+  return [warning('one-operator', 'only', { ...args, operator }), ...keyWarnings];
 }
 
 /** Names the members that wait for `confirm-disk`, except those that an entry of `waiting` already names. */
@@ -90,11 +90,11 @@ export function vmWarnings(
   pools: readonly Pool[],
   claims: readonly NamedClaim[],
 ): readonly Condition[] {
-  const launchers = claims.filter(
+  const vmLauncherClaims = claims.filter(
     ({ pod = '', attachment }) => !isPodNetwork(attachment) && isVmLauncher(pod),
   );
   return pools.flatMap((pool) => {
-    const pods = launchers
+    const pods = vmLauncherClaims
       .flatMap(({ pool: name, pod = '' }) => (name === pool.name ? [pod] : []))
       .filter((pod) => !isClusterSticky(pool) || stickyNameOf(pod) === undefined);
     const [first, ...others] = [...new Set(pods)].sort();

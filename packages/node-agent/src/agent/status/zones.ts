@@ -7,7 +7,7 @@ import { listed, nameOrId } from '../../support/text.ts';
 import type { Parts } from '../runtime/parts.ts';
 
 /** A warning names at most this many members. */
-const maxNamed = 8;
+const maxNamedMembers = 8;
 
 /** Returns the field `outsideZone` of a pool's report, if the pool does not serve this node's zone. */
 export function outsideZoneOf(
@@ -47,6 +47,6 @@ export function zoneChangeWarnings(
     .map(nameOrId);
   if (names.length === 0) return [];
   return [
-    `warning: the pool no longer serves ${listed(names.sort(), maxNamed)}. Running containers there keep their addresses.`,
+    `warning: the pool no longer serves ${listed(names.sort(), maxNamedMembers)}. Running containers there keep their addresses.`,
   ];
 }

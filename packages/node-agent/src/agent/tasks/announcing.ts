@@ -11,14 +11,14 @@ import { ownInPools } from '../../host/machine/poolAddresses.ts';
 import { dialOf } from '../../host/machine/told.ts';
 import { withNewest } from '../../host/network/index.ts';
 import { announcedEndpoints } from '../../host/network/tunnel/endpoint.ts';
-import { listenOf } from '../runtime/network.ts';
+import { listenAddresses } from '../runtime/network.ts';
 import type { Parts } from '../runtime/parts.ts';
 import { containerPools } from '../runtime/poolKinds.ts';
 import type { Tasks } from '../runtime/tasks.ts';
-import { prepareOffer } from './encryptionLevel.ts';
-import { every } from './schedule.ts';
+import { prepareLevelOffer } from './encryptionLevel.ts';
+import { intervalTask } from './schedule.ts';
 
-type Needs = Pick<
+type Dependencies = Pick<
   Parts,
   | 'env'
   | 'events'
@@ -39,36 +39,36 @@ type Needs = Pick<
 /** How often the addresses of this host are checked. */
 const checkIntervalMs = 30_000;
 /** The changes of the replicated set within this time share one check of all members' feature levels. */
-const followMs = 200;
+const levelDebounceMs = 200;
 
-type Body = Extract<Input, { type: 'announce' }>['body'];
+type AnnouncementBody = Extract<Input, { type: 'announce' }>['body'];
 
 /** Creates the task that announces this node's addresses, at its start and after each change. */
 export function announceAddresses(
-  parts: Needs,
+  parts: Dependencies,
   readHostAddresses: () => readonly string[] = () => addressesOfHost(parts),
   readPoolAddresses: () => readonly Cidr[] = () =>
-    ownInPools(parts.pools, withNewest(parts.findings.near)),
-): Tasks['announcing'] {
+    ownInPools(parts.pools, withNewest(parts.findings.localNetwork)),
+): Tasks['announcer'] {
   let isRunning = false;
   let hosts: readonly string[] = [];
   let lastBodyJson = '';
   let lastOfferJson = '';
-  let followed = '';
-  let followTimer: NodeJS.Timeout | undefined;
-  let hadInPools: readonly Cidr[] = [];
-  const mayAnnounce = createAllowance();
+  let lastSetVersion = '';
+  let levelTimer: NodeJS.Timeout | undefined;
+  let lastInPools: readonly Cidr[] = [];
+  const mayAnnounce = createRateLimit();
   /**
    * True if the announcement has a new host address inside a pool. Such an announcement skips the rate limit, because
    * other members could allocate that address until they learn of it.
    */
-  const isUrgent = ({ inPools = [] }: Body): boolean =>
-    inPools.some((prefix) => !hadInPools.includes(prefix));
+  const isUrgent = ({ inPools = [] }: AnnouncementBody): boolean =>
+    inPools.some((prefix) => !lastInPools.includes(prefix));
   const announce = (): void => {
     hosts = readHostAddresses();
-    const body = bodyOf(parts, withVpn(parts, hosts), readPoolAddresses());
+    const body = buildAnnouncement(parts, withVpn(parts, hosts), readPoolAddresses());
     const text = JSON.stringify(body);
-    const offer = prepareOffer(parts);
+    const offer = prepareLevelOffer(parts);
     const hasNewAddresses = text !== lastBodyJson && (isUrgent(body) || mayAnnounce());
     if (!hasNewAddresses && JSON.stringify(offer) === lastOfferJson) return;
     if (lastBodyJson !== '' && text !== lastBodyJson) {
@@ -77,25 +77,25 @@ export function announceAddresses(
     }
     lastBodyJson = text;
     lastOfferJson = JSON.stringify(offer);
-    hadInPools = body.inPools ?? [];
+    lastInPools = body.inPools ?? [];
     const { level, ...key } = offer;
     parts.shell.dispatch({ type: 'announce', body: { ...body, ...key }, level });
     parts.routes?.update();
     parts.poolFiles.write();
   };
-  const timer = every(checkIntervalMs, announce);
+  const timer = intervalTask(checkIntervalMs, announce);
   return {
     check() {
       if (isRunning && readHostAddresses().some((address) => !hosts.includes(address))) announce();
     },
-    followLevels() {
-      const now = `${parts.env.replica.size} ${parts.shell.state.booted}`;
-      if (!isRunning || now === followed) return;
-      followed = now;
-      followTimer ??= setTimeout(() => {
-        followTimer = undefined;
-        if (JSON.stringify(prepareOffer(parts)) !== lastOfferJson) announce();
-      }, followMs).unref();
+    announceLevels() {
+      const setVersion = `${parts.env.replica.size} ${parts.shell.state.booted}`;
+      if (!isRunning || setVersion === lastSetVersion) return;
+      lastSetVersion = setVersion;
+      levelTimer ??= setTimeout(() => {
+        levelTimer = undefined;
+        if (JSON.stringify(prepareLevelOffer(parts)) !== lastOfferJson) announce();
+      }, levelDebounceMs).unref();
     },
     start() {
       isRunning = true;
@@ -108,7 +108,7 @@ export function announceAddresses(
       isRunning = false;
       parts.events.off('pools', announce);
       timer.stop();
-      clearTimeout(followTimer);
+      clearTimeout(levelTimer);
     },
   };
 }
@@ -117,7 +117,7 @@ export function announceAddresses(
  * A peer of `openRanges` leaves out its addresses in pools that are routed by block, such as a bridge's gateway. That
  * bridge may be left from an earlier range.
  */
-function addressesOfHost({ env, pools, ranges }: Needs): readonly string[] {
+function addressesOfHost({ env, pools, ranges }: Dependencies): readonly string[] {
   const routed = ranges ? containerPools({ env }).filter(({ subnet }) => subnet === 'block') : [];
   return hostAddresses(pools).filter(
     (address) =>
@@ -126,27 +126,27 @@ function addressesOfHost({ env, pools, ranges }: Needs): readonly string[] {
 }
 
 /** The rate limit of announcements: the size of a burst, and the interval after it in milliseconds. */
-const [maxBurst, oneInMs] = [30, 1_800_000];
+const [maxBurst, refillIntervalMs] = [30, 1_800_000];
 
 /**
  * Limits the rate of announcements, which every member stores until a checkpoint. Without checkpoints, an address that
  * flaps twice a minute would exhaust this node's publishing limit within weeks.
  */
-function createAllowance(): () => boolean {
-  let left = maxBurst;
+function createRateLimit(): () => boolean {
+  let tokens = maxBurst;
   let atMs = performance.now();
   return () => {
     const nowMs = performance.now();
-    left = Math.min(maxBurst, left + (nowMs - atMs) / oneInMs);
+    tokens = Math.min(maxBurst, tokens + (nowMs - atMs) / refillIntervalMs);
     atMs = nowMs;
-    if (left < 1) return false;
-    left -= 1;
+    if (tokens < 1) return false;
+    tokens -= 1;
     return true;
   };
 }
 
 /** Adds the address of a VPN that is down. If this node withdrew it, other members would send their packets outside the VPN. */
-function withVpn({ tunnel }: Needs, hosts: readonly string[]): readonly string[] {
+function withVpn({ tunnel }: Dependencies, hosts: readonly string[]): readonly string[] {
   if (hosts.length === 0) return hosts;
   const inVpn = tunnel?.status().vpn?.map(({ address }) => address) ?? [];
   return [...new Set([...hosts, ...inVpn])].slice(0, maxAnnouncedAddresses);
@@ -156,21 +156,25 @@ function withVpn({ tunnel }: Needs, hosts: readonly string[]): readonly string[]
  * Builds this node's announcement. If the host has lost its network and has no addresses, the announcement repeats the
  * previous addresses.
  */
-function bodyOf(parts: Needs, hosts: readonly string[], here: readonly Cidr[]): Body {
+function buildAnnouncement(
+  parts: Dependencies,
+  hosts: readonly string[],
+  poolAddresses: readonly Cidr[],
+): AnnouncementBody {
   const { options, state, transport, name, env } = parts;
   const { advertise = [], nodeAddresses = [], zone = '' } = options;
   const last = env.replica.members.get(state.key.member);
-  const listen = listenOf(options);
+  const listen = listenAddresses(options);
   const dial = dialOf({ advertise, listen, listening: transport.addresses() }, hosts);
   const detected = parts.tunnel ? announcedEndpoints(advertise, hosts, last?.nodeAddresses) : hosts;
-  const reached = nodeAddresses.length > 0 ? nodeAddresses : detected;
-  const isCutOff = hosts.length === 0 && here.length === 0;
-  const inPools = isCutOff ? (last?.inPools ?? []) : here;
+  const endpoints = nodeAddresses.length > 0 ? nodeAddresses : detected;
+  const isCutOff = hosts.length === 0 && poolAddresses.length === 0;
+  const inPools = isCutOff ? (last?.inPools ?? []) : poolAddresses;
   return {
     name,
     zone,
     store: state.store.storeId,
-    nodeAddresses: reached.length > 0 ? reached : (last?.nodeAddresses ?? []),
+    nodeAddresses: endpoints.length > 0 ? endpoints : (last?.nodeAddresses ?? []),
     dial: dial.length > 0 ? dial : (last?.dial ?? []),
     // Always announce the host's addresses inside pools, whatever is configured, so that no node allocates them.
     ...(inPools.length === 0 ? {} : { inPools }),

@@ -2,21 +2,21 @@
 import type { Result } from '@hedgerow/core';
 import { alarm } from '@hedgerow/core/internal/diagnostics';
 import { detach } from '../../support/bugs.ts';
-import { alarmFor } from '../runtime/audience.ts';
+import { rewordAlarm } from '../runtime/audience.ts';
 import type { Parts } from '../runtime/parts.ts';
 import type { Task } from '../runtime/tasks.ts';
 import { type Archive, readArchives, writeArchives } from '../setup/archivedNames.ts';
-import { every, unlessRunning } from './schedule.ts';
+import { intervalTask, skipIfRunning } from './schedule.ts';
 
 /** The interval between comparisons, in milliseconds. */
-const compareMs = 2_000;
+const compareIntervalMs = 2_000;
 
 /** Creates the task. It has no timer unless the state directory has archived names. */
 export function compareArchives(parts: Parts): Task {
   const { options, sharedNames, reports, events, log } = parts;
   let archives: readonly Archive[] = [];
-  const compareOnce = unlessRunning(compare);
-  const timer = every(compareMs, () => detach(compareOnce()));
+  const compareOnce = skipIfRunning(compare);
+  const timer = intervalTask(compareIntervalMs, () => detach(compareOnce()));
 
   async function compare(): Promise<void> {
     const before = reports.archived?.names.length;
@@ -29,7 +29,7 @@ export function compareArchives(parts: Parts): Task {
     writeArchives(options.stateDir, missing);
     report(missing);
     if (before === undefined && count > 0)
-      events.emit('alarm', alarmFor(options, alarm('names-forked', 'archived', { count })));
+      events.emit('alarm', rewordAlarm(options, alarm('names-forked', 'archived', { count })));
   }
 
   function report(missing: readonly Archive[]): void {
@@ -37,7 +37,7 @@ export function compareArchives(parts: Parts): Task {
     const names = missing.flatMap((each) => each.names);
     reports.archived = { names, dismiss };
     if (names.length === 0) timer.stop();
-    parts.tasks.statusPublisher.soon();
+    parts.tasks.statusPublisher.publishSoon();
   }
 
   function dismiss(): Result<void> {
@@ -61,7 +61,7 @@ export function compareArchives(parts: Parts): Task {
 
 /** Drops the names that the cluster has. If its history continues the archive's, it has released the others on purpose. */
 function withoutKnown({ sharedNames }: Parts, archive: Archive): Archive {
-  if (sharedNames.hasPassed(archive.at)) return { ...archive, names: [] };
+  if (sharedNames.includesPosition(archive.at)) return { ...archive, names: [] };
   const names = archive.names.filter(
     ({ pool, address, name }) => sharedNames.table.byAddress(pool, address)?.name !== name,
   );

@@ -5,19 +5,25 @@
 import type { MemberId } from '@hedgerow/core/crypto';
 import type { RosterMember } from '../../contract/tokens.ts';
 import { withMember } from '../../host/machine/told.ts';
-import { loadContacts, memberAt } from '../runtime/latestToken.ts';
+import { loadContacts, memberInMultiaddr } from '../runtime/latestToken.ts';
 import type { Parts } from '../runtime/parts.ts';
 import type { Tasks } from '../runtime/tasks.ts';
 
 /** A roster counts for this long, because the manager that sent it may have moved to another node. */
-const rosterMs = 300_000;
+const rosterTtlMs = 300_000;
 /** The most members of the roster to dial. One is enough to learn of all others, and the manager names no member that has answered. */
 const maxRosterDials = 8;
 
-type Needs = Pick<Parts, 'env' | 'events' | 'reports' | 'state' | 'transport'>;
+type Dependencies = Pick<Parts, 'env' | 'events' | 'reports' | 'state' | 'transport'>;
 
 /** Creates the task that keeps the transport's contacts. */
-export function keepContacts({ env, events, reports, state, transport }: Needs): Tasks['contacts'] {
+export function maintainContacts({
+  env,
+  events,
+  reports,
+  state,
+  transport,
+}: Dependencies): Tasks['contacts'] {
   let token = loadContacts(state.store);
   let roster: readonly RosterMember[] = [];
   let rosterUntilMs = 0;
@@ -26,15 +32,19 @@ export function keepContacts({ env, events, reports, state, transport }: Needs):
     currentRoster().filter(({ member }) => !isKnown(env, member));
   function unknownMembers(): readonly MemberId[] {
     const named = token !== undefined && Date.now() < token.expiresAtMs ? token.named : [];
-    const inToken = named.filter((member) => !isKnown(env, member));
-    return [...new Set([...inToken, ...unknownInRoster().map(({ member }) => member)])].sort();
+    const unknownInToken = named.filter((member) => !isKnown(env, member));
+    return [
+      ...new Set([...unknownInToken, ...unknownInRoster().map(({ member }) => member)]),
+    ].sort();
   }
   function update(): void {
-    const ofToken = (token?.dial ?? []).filter((at) => !hasEnded(env, memberAt(at) ?? ''));
-    const ofRoster = currentRoster()
+    const tokenAddresses = (token?.dial ?? []).filter(
+      (at) => !hasEnded(env, memberInMultiaddr(at) ?? ''),
+    );
+    const rosterAddresses = currentRoster()
       .filter(({ member }) => !hasEnded(env, member))
       .flatMap(({ member, address }) => (address ? withMember(address, member) : []));
-    transport.setContacts([...ofToken, ...ofRoster.slice(-maxRosterDials)]);
+    transport.setContacts([...tokenAddresses, ...rosterAddresses.slice(-maxRosterDials)]);
   }
   return {
     start() {
@@ -49,7 +59,7 @@ export function keepContacts({ env, events, reports, state, transport }: Needs):
     },
     setRoster(members) {
       roster = members;
-      rosterUntilMs = env.nowMs + rosterMs;
+      rosterUntilMs = env.nowMs + rosterTtlMs;
       update();
       return unknownInRoster().map(({ member }) => member);
     },

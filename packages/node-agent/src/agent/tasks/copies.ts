@@ -17,25 +17,25 @@ import { renewMarker, storeClones, storeOverrides } from '../../store/index.ts';
 import { detach } from '../../support/bugs.ts';
 import type { Parts } from '../runtime/parts.ts';
 import type { Tasks } from '../runtime/tasks.ts';
-import { withNames } from '../status/reports.ts';
-import { every } from './schedule.ts';
+import { withMemberNames } from '../status/reports.ts';
+import { intervalTask } from './schedule.ts';
 
 /** The interval at which the task checks an unconfirmed copy, and retries failed writes. */
 const retryMs = 250;
 
 /** Creates the task. Start it after the reducer. */
 export function watchCopies(parts: Parts): Tasks['copies'] {
-  return new Copies(parts);
+  return new CopyWatcher(parts);
 }
 
-class Copies {
+class CopyWatcher {
   readonly #parts: Parts;
-  readonly #timer = every(retryMs, () => this.#work());
+  readonly #timer = intervalTask(retryMs, () => this.#advance());
   #isRunning = false;
   #isConfirmed: boolean;
   #isMarkerRenewed = false;
   #areOverridesStored = false;
-  #unstored: CloneRecord | undefined;
+  #pendingRecord: CloneRecord | undefined;
   #hasFailed = false;
 
   constructor(parts: Parts) {
@@ -47,45 +47,45 @@ class Copies {
     const { isCopied, shell, env, reports, log } = this.#parts;
     if (isUnconfirmedCopy(shell.state) && !shell.state.isInDoubt) this.#isConfirmed = false;
     if (isCopied && currentMembers({ state: shell.state, env }).length === 1) {
-      const alone = warning('state-copied', 'no-peers', {});
-      reports.copyWarnings = [alone];
-      log.warn({}, warningText(alone));
+      const noPeersWarning = warning('state-copied', 'no-peers', {});
+      reports.copyWarnings = [noPeersWarning];
+      log.warn({}, warningText(noPeersWarning));
       this.#isConfirmed = true;
     } else if (isCopied)
       log.info({}, 'the state directory is a copy, which other hosts must confirm');
     this.#isRunning = true;
-    this.#work();
+    this.#advance();
   }
 
   stop(): void {
     this.#isRunning = false;
     // Replace the marker, so that backups of this run become recognizable.
     this.#isMarkerRenewed = false;
-    this.#work();
+    this.#advance();
   }
 
   store(record: CloneRecord): void {
-    this.#unstored = record;
-    this.#work();
+    this.#pendingRecord = record;
+    this.#advance();
   }
 
   check(): void {
     const { shell, transport } = this.#parts;
     if (isClone(shell.state)) detach(transport.stop());
-    if (this.#isRunning && !this.#isConfirmed) this.#work();
+    if (this.#isRunning && !this.#isConfirmed) this.#advance();
   }
 
-  #work(): void {
+  #advance(): void {
     const { state, options } = this.#parts;
-    if (this.#unstored && this.#succeeds(storeClones(state.store, this.#unstored)))
-      this.#unstored = undefined;
+    if (this.#pendingRecord && this.#checkWrite(storeClones(state.store, this.#pendingRecord)))
+      this.#pendingRecord = undefined;
     this.#isConfirmed ||= this.#checkPeers();
     if (this.#isConfirmed)
-      this.#isMarkerRenewed ||= this.#succeeds(renewMarker(options.stateDir, state.store));
+      this.#isMarkerRenewed ||= this.#checkWrite(renewMarker(options.stateDir, state.store));
     // An override counts as used only once its effect is stored, so that a failed start can be repeated.
-    if (!this.#unstored && (this.#isMarkerRenewed || !this.#isConfirmed))
-      this.#areOverridesStored ||= this.#succeeds(storeOverrides(state.store, options));
-    const isDone = !this.#unstored && this.#isMarkerRenewed && this.#areOverridesStored;
+    if (!this.#pendingRecord && (this.#isMarkerRenewed || !this.#isConfirmed))
+      this.#areOverridesStored ||= this.#checkWrite(storeOverrides(state.store, options));
+    const isDone = !this.#pendingRecord && this.#isMarkerRenewed && this.#areOverridesStored;
     if (this.#isRunning && !isDone) this.#timer.start();
     else this.#timer.stop();
   }
@@ -100,14 +100,14 @@ class Copies {
     ]);
     // The name log lists this node itself until it has stored the confirmation.
     const others = [...awaited].filter((member) => member !== state.member);
-    const members = others.map((member) => withNames(this.#parts, member));
+    const members = others.map((member) => withMemberNames(this.#parts, member));
     const isWaiting = state.booted && !state.isInDoubt && members.length > 0;
     reports.copyWarnings = isWaiting ? [warning('state-copied', 'unconfirmed', { members })] : [];
     return !isUnconfirmedCopy(state) && awaited.size === 0;
   }
 
   /** Logs the first failed write only, because the task retries several times a second. */
-  #succeeds(written: Result<void>): boolean {
+  #checkWrite(written: Result<void>): boolean {
     if (written.ok || this.#hasFailed) return written.ok;
     this.#hasFailed = true;
     const problem = written.error.message;

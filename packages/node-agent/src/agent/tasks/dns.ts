@@ -34,36 +34,36 @@ import { detach, reportBug } from '../../support/bugs.ts';
 import { TokenBucket } from '../../support/pace.ts';
 import { nameOrId } from '../../support/text.ts';
 import { TreeWatch } from '../../support/treeWatch.ts';
-import { locate, ownerIn } from '../operations/addressViews.ts';
-import { placeOf } from '../runtime/assemble.ts';
+import { findOwner, locateAddress } from '../operations/addressViews.ts';
+import { runLocation } from '../runtime/assemble.ts';
 import type { Parts } from '../runtime/parts.ts';
 import type { Tasks } from '../runtime/tasks.ts';
-import { namedIn } from '../status/peers.ts';
+import { namedMember } from '../status/peers.ts';
 import { NameExchange } from './dnsExchange.ts';
 import { localNames, servedMembers } from './dnsLocal.ts';
 import { type NameTable, nameTable } from './dnsTable.ts';
-import { every, inSequence } from './schedule.ts';
+import { intervalTask, serializeRuns } from './schedule.ts';
 
 /** The delay before the DNS names are updated, so that one update covers several changes. Lists from Docker's driver and from members are complete, and do not wait. */
-const batchMs = 100;
+const batchDelayMs = 100;
 /** The delay after an allocation for Docker. It has no name until the driver lists its container, which causes an update too. */
-const unnamedMs = 2000;
+const dockerNameDelayMs = 2000;
 /** During a long burst, the agent reads the claims and writes the files at these intervals, which bounds the cost. */
 const pauseMs = { read: 350, write: 1000 };
 /**
  * How often the agent rereads its claims and asks one member for its DNS names. Events normally trigger the updates, so
  * this only makes up for a missed event.
  */
-const refreshMs = 120_000;
+const refreshIntervalMs = 120_000;
 /** How often the agent reads the names on Podman's own networks, and looks for a stopped copy's removal. No driver tells it of either. */
-const podmanMs = 5000;
+const podmanPollMs = 5000;
 /** The delay before a failed update of the DNS names is retried. */
 const retryMs = 5000;
 /**
  * After a start, all members count as reachable for this long, so that a DNS name with containers on several members
  * keeps all its addresses.
  */
-const connectMs = 5000;
+const connectGraceMs = 5000;
 
 /**
  * Creates the task that serves the DNS names of containers. While the option `dns` is off, it answers other members
@@ -79,16 +79,16 @@ class NameService {
   readonly #parts: Parts;
   readonly #exchange: NameExchange;
   readonly #watches: readonly TreeWatch[];
-  readonly #readAfter = this.#batched('read', () => this.#readClaims());
-  readonly #writeAfter = this.#batched('write', () => this.#writeFiles());
-  readonly #read = (): void => this.#readAfter(batchMs);
-  readonly #write = (): void => this.#writeAfter(batchMs);
-  readonly #refresh = every(refreshMs, () => {
+  readonly #scheduleRead = this.#createScheduler('read', () => this.#readClaims());
+  readonly #scheduleWrite = this.#createScheduler('write', () => this.#writeFiles());
+  readonly #read = (): void => this.#scheduleRead(batchDelayMs);
+  readonly #write = (): void => this.#scheduleWrite(batchDelayMs);
+  readonly #refresh = intervalTask(refreshIntervalMs, () => {
     this.#exchange.refreshNext();
     this.#read();
     this.#write();
   });
-  readonly #podmanPoll = every(podmanMs, () => this.#readPodman());
+  readonly #podmanPoll = intervalTask(podmanPollMs, () => this.#readPodman());
   readonly #warnings: Record<Job, readonly Condition[]> = { read: [], write: [] };
   #table: NameTable | undefined;
   #containers: readonly DockerContainer[] | undefined;
@@ -107,17 +107,17 @@ class NameService {
       ownerOf: (address) => ownerOf(parts, address),
       claims: () => (this.#isRunning ? this.#claims() : []),
       copies: () => (parts.options.dns === 'on' ? this.#sentCopies() : []),
-      onChange: () => this.#writeAfter(0),
+      onChange: () => this.#scheduleWrite(0),
     });
-    const place = placeOf(parts);
+    const place = runLocation(parts);
     this.#watches = [
       new TreeWatch(
         attachmentsPath(place),
         2,
-        (path) => this.#readAfter(delayAfter(path)),
+        (path) => this.#scheduleRead(readDelayMs(path)),
         isDockerAttachment,
       ),
-      new TreeWatch(dirname(dockerNamesPath(place.root)), 0, () => this.#readAfter(0)),
+      new TreeWatch(dirname(dockerNamesPath(place.root)), 0, () => this.#scheduleRead(0)),
     ];
   }
 
@@ -144,7 +144,7 @@ class NameService {
     setTimeout(() => {
       this.#isConnecting = false;
       this.#write();
-    }, connectMs).unref();
+    }, connectGraceMs).unref();
   }
 
   stop(): void {
@@ -178,14 +178,14 @@ class NameService {
    * Returns a function that schedules `work`, and merges calls into one run at the earliest of their times. `work`
    * returns the warnings that apply until its next run.
    */
-  #batched(
+  #createScheduler(
     job: Job,
     work: () => Promise<readonly Condition[]> | readonly Condition[],
   ): (delayMs: number) => void {
     const rateLimit = new TokenBucket(pauseMs[job]);
     let timer: NodeJS.Timeout | undefined;
     let dueMs = Infinity;
-    const run = inSequence(async () => {
+    const run = serializeRuns(async () => {
       if (!this.#isRunning) return;
       try {
         this.#report(job, await work());
@@ -210,7 +210,7 @@ class NameService {
   async #readClaims(): Promise<readonly Condition[]> {
     for (const watch of this.#watches) watch.renew();
     const rows = await this.#parts.runDirectory.listAddresses();
-    const place = placeOf(this.#parts);
+    const place = runLocation(this.#parts);
     const isInPool = (address: string): boolean => ownerOf(this.#parts, address) !== undefined;
     const { list, projects, containers, attached, isPending, warnings } = localNames(
       place,
@@ -241,7 +241,9 @@ class NameService {
 
   #updateMembers(): readonly Condition[] {
     const { members, warnings } = servedMembers(currentMembers(this.#parts));
-    this.#exchange.setMembers(members, (member) => readHosts(placeOf(this.#parts).root, member));
+    this.#exchange.setMembers(members, (member) =>
+      readHosts(runLocation(this.#parts).root, member),
+    );
     return warnings;
   }
 
@@ -265,11 +267,11 @@ class NameService {
       isInPool: (address) => ownerOf(this.#parts, address) !== undefined,
       nowMs: Date.now(),
       isReachable,
-      hostOf: (member) => nameOrId(namedIn(env, member)),
+      hostOf: (member) => nameOrId(namedMember(env, member)),
     });
     if (!isDeepStrictEqual(this.#sentCopies(), sentBefore)) this.#exchange.announce();
     this.#confirmCopies();
-    if (this.#mayServe) writeHosts(placeOf(this.#parts).root, this.#table.served);
+    if (this.#mayServe) writeHosts(runLocation(this.#parts).root, this.#table.served);
     writeClaims(options.stateDir, this.#table.claims);
     writeCopies(options.stateDir, this.#table.copies);
     return warnings;
@@ -277,10 +279,10 @@ class NameService {
 
   /** Asks the members of newly seen copies once more, because only a reply proves that the copies run together. */
   #confirmCopies(): void {
-    const unproven = this.#copies()
+    const unconfirmedCopies = this.#copies()
       .flatMap(({ copies }) => copies)
       .filter(({ state, firstSeenIn }) => state === 'running' && firstSeenIn !== undefined);
-    for (const { member } of unproven) detach(this.#exchange.refresh(member));
+    for (const { member } of unconfirmedCopies) detach(this.#exchange.refresh(member));
   }
 
   #copies(): readonly Copies[] {
@@ -292,7 +294,7 @@ class NameService {
   }
 
   #servedAtStart(): MemberRecords {
-    const { root } = placeOf(this.#parts);
+    const { root } = runLocation(this.#parts);
     const members = [...this.#exchange.byMember().keys()];
     return new Map(members.map((member) => [member, recordsOf(readHosts(root, member))]));
   }
@@ -303,7 +305,7 @@ class NameService {
 
   #clear(): void {
     try {
-      clearHosts(placeOf(this.#parts).root);
+      clearHosts(runLocation(this.#parts).root);
       removeCopies(this.#parts.options.stateDir);
     } catch (error) {
       this.#fail('write', error as Error);
@@ -330,8 +332,8 @@ function isDockerAttachment(path: string): boolean {
 }
 
 /** Returns how long the names may wait after a change to this path among the attachments. */
-function delayAfter(path: string | undefined): number {
-  return path && isDockerAttachment(path) && existsSync(path) ? unnamedMs : batchMs;
+function readDelayMs(path: string | undefined): number {
+  return path && isDockerAttachment(path) && existsSync(path) ? dockerNameDelayMs : batchDelayMs;
 }
 
 /** Lists this node, and then the other members that have neither ended nor been revoked, by id. */
@@ -345,10 +347,10 @@ function currentMembers({ env, state }: Parts): readonly MemberId[] {
 }
 
 function ownerOf(parts: Parts, text: string): MemberId | undefined {
-  const located = locate(parts, text);
+  const located = locateAddress(parts, text);
   if (!located.ok) return undefined;
   const { pool, address } = located.value;
   return pool && formatAddress(address) === text
-    ? ownerIn(parts, pool, address)?.member
+    ? findOwner(parts, pool, address)?.member
     : undefined;
 }

@@ -10,7 +10,7 @@ import type { Fallback } from '../../host/dns/podmanClients.ts';
 /** The most warnings of one kind. `hedgerow names` shows all withheld names. */
 const maxWarnings = 8;
 
-type Rivals = ReadonlyMap<string, readonly NameClaim[]>;
+type ClaimsByName = ReadonlyMap<string, readonly NameClaim[]>;
 
 /** Returns one warning for each set of projects that compete for names. `hostOf` returns a member's name. */
 export function conflictWarnings(
@@ -18,8 +18,11 @@ export function conflictWarnings(
   records: readonly NameRecord[],
   hostOf: (member: string) => string,
 ): readonly Condition[] {
-  const describe = (rivals: Rivals, cause: 'shared' | 'passed'): readonly Condition[] => {
-    const groups = Map.groupBy(rivals.values(), (claims) => {
+  const describe = (
+    claimsByName: ClaimsByName,
+    cause: 'shared' | 'passed',
+  ): readonly Condition[] => {
+    const groups = Map.groupBy(claimsByName.values(), (claims) => {
       const projects = claims.map(({ project }) => project);
       // The order matters only for a name that has passed from the first project to the second.
       return JSON.stringify(cause === 'passed' ? projects : projects.sort());
@@ -31,22 +34,24 @@ export function conflictWarnings(
       const [example] = records.find(([name]) => fullNames.has(name)) ?? [];
       return warning('dns-conflict', cause, {
         names: [...new Set(claims.map(({ name }) => name))],
-        projects: [...byProject].map(([project, own]) => rivalOf(project, own, hostOf)),
+        projects: [...byProject].map(([project, projectClaims]) =>
+          describeClaimant(project, projectClaims, hostOf),
+        ),
         ...(example && { example }),
       });
     });
   };
-  const inUse = [...withheld].filter(([, claims]) => isMissed(claims));
+  const inUse = [...withheld].filter(([, claims]) => mayClientsNeed(claims));
   return [...describe(new Map(inUse), 'shared'), ...describe(passed, 'passed')];
 }
 
 /** True if clients may miss a withheld name. Projects with networks of their own find their services there. */
-function isMissed(claims: readonly NameClaim[]): boolean {
+function mayClientsNeed(claims: readonly NameClaim[]): boolean {
   return claims.some(({ goneAt }) => !goneAt) && claims.some((claim) => !claim.hasOwnNetwork);
 }
 
 /** Names the hosts on which a project has any of the names, or else those on which it had them. */
-function rivalOf(
+function describeClaimant(
   project: string,
   claims: readonly NameClaim[],
   hostOf: (member: string) => string,
@@ -60,13 +65,13 @@ function rivalOf(
 /** Warns of the plain names that mean two projects to a client, unless `conflictWarnings` already names both. */
 export function ambiguityWarnings(
   ambiguities: readonly Ambiguity[],
-  withheld: Rivals,
+  withheld: ClaimsByName,
 ): readonly Condition[] {
   const unreported = ambiguities.filter(({ name, meant, other }) => {
     const claims = withheld.get(name) ?? [];
     const isClaimant = ({ project }: { project: string }): boolean =>
       claims.some((claim) => claim.project === project);
-    return other === 'domain' || !isMissed(claims) || ![meant, other].every(isClaimant);
+    return other === 'domain' || !mayClientsNeed(claims) || ![meant, other].every(isClaimant);
   });
   // A client's own services come first, because it surely calls those by plain names. Of other names, one client suffices.
   const others = new Map(

@@ -22,7 +22,7 @@ import { detach } from '../../support/bugs.ts';
 import { TokenBucket } from '../../support/pace.ts';
 import type { Transport } from '../../transport/index.ts';
 import { boundedList, decode } from '../operations/addressQueries.ts';
-import { inSequence } from './schedule.ts';
+import { serializeRuns } from './schedule.ts';
 
 /** The facts and services that `NameExchange` needs from its node. */
 interface Cluster extends Pick<Transport, 'query'> {
@@ -37,7 +37,7 @@ interface Cluster extends Pick<Transport, 'query'> {
   onChange(): void;
 }
 
-interface Source {
+interface MemberEntry {
   list: NameList;
   /** Undefined until the member has reported its projects. */
   projects?: readonly Project[] | undefined;
@@ -61,10 +61,10 @@ const minQueryIntervalMs = 250;
 const retryMs = { first: 2000, longest: 300_000 };
 
 /** Copies and claims fill a reply up to this size, which is just below the transport's limit. */
-const replyBytes = 260_000;
+const maxReplyBytes = 260_000;
 
 /** 0.3.0 ignores `withProjects`, and replies with its names alone. */
-const questions = z.object({
+const questionSchema = z.object({
   type: z.enum(['names', 'changed']),
   withProjects: z.boolean().optional(),
 });
@@ -94,7 +94,7 @@ const copy = z.object({
   container: z.string(),
   runtime: z.enum(['docker', 'podman']).optional().catch(undefined),
 });
-const replies = z.union([
+const replySchema = z.union([
   z.object({
     names: entries,
     projects: boundedList(project, 2 * dnsLimits.names).optional(),
@@ -116,8 +116,8 @@ function encode(value: unknown): Uint8Array {
 /** Exchanges lists of DNS names with other members, and keeps the latest list of each, including this node's own. */
 export class NameExchange {
   readonly #cluster: Cluster;
-  readonly #sources = new Map<MemberId, Source>();
-  #turn = 0;
+  readonly #sources = new Map<MemberId, MemberEntry>();
+  #nextMemberIndex = 0;
   #isStopped = false;
 
   constructor(cluster: Cluster) {
@@ -135,7 +135,7 @@ export class NameExchange {
       if (this.#sources.has(member)) continue;
       this.#sources.set(member, {
         list: stored(member),
-        refresh: inSequence(() => this.#fetch(member)),
+        refresh: serializeRuns(() => this.#fetch(member)),
         rateLimit: new TokenBucket(minQueryIntervalMs),
         retries: 0,
         replies: 0,
@@ -151,7 +151,7 @@ export class NameExchange {
 
   /** Tells the other members that this node's reply has changed. */
   announce(): void {
-    for (const member of this.#others()) detach(this.#query(member, 'changed'));
+    for (const member of this.#otherMembers()) detach(this.#query(member, 'changed'));
   }
 
   /** Asks a member for its list of DNS names. Without a valid reply, this node keeps that member's previous list. */
@@ -161,8 +161,8 @@ export class NameExchange {
 
   /** Asks the next member in turn for its DNS names, in case its notice of a change was lost. */
   refreshNext(): void {
-    const others = this.#others();
-    const member = others[this.#turn++ % others.length];
+    const others = this.#otherMembers();
+    const member = others[this.#nextMemberIndex++ % others.length];
     if (member !== undefined) detach(this.refresh(member));
   }
 
@@ -171,7 +171,7 @@ export class NameExchange {
    * (`changed`). Returns undefined for any other message.
    */
   answer(bytes: Uint8Array, from: MemberId): Uint8Array | undefined {
-    const question = decode(questions, bytes);
+    const question = decode(questionSchema, bytes);
     if (question === undefined) return undefined;
     if (question.type === 'names') {
       const { list, projects } = this.#sources.get(this.#cluster.self) ?? {
@@ -179,12 +179,12 @@ export class NameExchange {
         projects: [],
       };
       if (!question.withProjects) return encode([...list]);
-      const freeBytes = (reply: object): number => replyBytes - encode(reply).length;
+      const freeBytes = (reply: object): number => maxReplyBytes - encode(reply).length;
       const names = { names: [...list], projects };
-      const own = { ...names, copies: fitting(this.#cluster.copies(), freeBytes(names)) };
+      const ownReply = { ...names, copies: fitting(this.#cluster.copies(), freeBytes(names)) };
       return encode({
-        ...own,
-        claims: claimsToSend(this.#cluster.claims(), Date.now(), freeBytes(own)),
+        ...ownReply,
+        claims: claimsToSend(this.#cluster.claims(), Date.now(), freeBytes(ownReply)),
       });
     }
     detach(this.refresh(from));
@@ -250,19 +250,19 @@ export class NameExchange {
     return undefined;
   }
 
-  #others(): readonly MemberId[] {
+  #otherMembers(): readonly MemberId[] {
     return [...this.#sources.keys()].filter((member) => member !== this.#cluster.self);
   }
 
   async #fetch(member: MemberId): Promise<void> {
     const reply = await this.#query(member, 'names');
-    const sent = reply && decode(replies, reply);
+    const decoded = reply && decode(replySchema, reply);
     const source = this.#sources.get(member);
-    if (sent !== undefined && source !== undefined) {
-      source.claims = receivedClaims(sent.claims, Date.now());
-      source.copies = sent.copies?.filter(isPrintable);
+    if (decoded !== undefined && source !== undefined) {
+      source.claims = receivedClaims(decoded.claims, Date.now());
+      source.copies = decoded.copies?.filter(isPrintable);
       source.replies++;
-      this.#store(member, listOf(recordsOf(new Map(sent.names))), sent.projects);
+      this.#store(member, listOf(recordsOf(new Map(decoded.names))), decoded.projects);
       this.#cluster.onChange();
     }
     await source?.rateLimit.pause();

@@ -56,7 +56,7 @@ export interface LocalNames {
   readonly warnings: readonly Condition[];
 }
 
-interface Named extends Partial<Traits> {
+interface NamedAddress extends Partial<Traits> {
   readonly address: string;
   readonly project: string;
   readonly names: readonly string[];
@@ -74,18 +74,18 @@ export function localNames(
   isInPool: (address: string) => boolean,
 ): LocalNames {
   const docker = readDockerFile(place.root);
-  const named = namedIn(place, docker, rows);
+  const named = namedAddresses(place, docker, rows);
   const records = named.flatMap(({ address, names }) =>
     names.map((name): NameRecord => [name.toLowerCase(), address]),
   );
   const all = listOf(records);
   const listed = new Set([...withinLimits(all).values()].flat());
   const containers = docker.details?.containers;
-  const traits = traitsOf(containers ?? [], isInPool);
+  const traits = containerTraits(containers ?? [], isInPool);
   const running = named
     .filter(({ address }) => listed.has(address))
     .map((each) => ({ ...each, ...traits.get(each.address) }));
-  const projects = docker.details && projectsOf(running, stoppedIn(docker, rows, isInPool));
+  const projects = docker.details && projectsOf(running, stoppedNames(docker, rows, isInPool));
   const list = withinLimits(all, Buffer.byteLength(JSON.stringify(projects ?? [])));
   const warnings: Condition[] = [];
   const invalid = records.find(([name]) => !isDnsName(name));
@@ -99,16 +99,16 @@ export function localNames(
   return { list, projects, containers, attached, isPending, warnings };
 }
 
-function namedIn(
+function namedAddresses(
   place: RunPlace,
   docker: DockerFile,
   rows: readonly AddressReport[],
-): readonly Named[] {
+): readonly NamedAddress[] {
   const projectOf = new Map(
     docker.details?.projects.flatMap(({ name, endpoints }) => endpoints.map((key) => [key, name])),
   );
   return rows.flatMap(
-    ({ address, network, container, interface: ifname, pod, durable }): Named[] => {
+    ({ address, network, container, interface: ifname, pod, durable }): NamedAddress[] => {
       if (durable) return [];
       const key = endpointKey(container, address);
       const names = docker.names[key];
@@ -133,7 +133,7 @@ function namedIn(
  * Lists the names of each project's stopped Docker containers. A container whose address was released counts as stopped,
  * because a Docker daemon that is shutting down releases addresses but no longer lists containers.
  */
-function stoppedIn(
+function stoppedNames(
   { names, details }: DockerFile,
   rows: readonly AddressReport[],
   isInPool: (address: string) => boolean,
@@ -148,7 +148,7 @@ function stoppedIn(
 }
 
 /** Returns the traits of Docker's containers by address. */
-function traitsOf(
+function containerTraits(
   containers: readonly DockerContainer[],
   isInPool: (address: string) => boolean,
 ): ReadonlyMap<string, Traits> {
@@ -170,31 +170,31 @@ function traitsOf(
 }
 
 function projectsOf(
-  running: readonly Named[],
-  ofDocker: readonly Pick<Project, 'name' | 'stopped'>[],
+  running: readonly NamedAddress[],
+  dockerProjects: readonly Pick<Project, 'name' | 'stopped'>[],
 ): readonly Project[] {
   // Containers outside Compose come last, because a host may have any number of stopped ones.
-  const known = ofDocker
+  const known = dockerProjects
     .toSorted((a, b) => Number(a.name === noProject) - Number(b.name === noProject))
     .slice(0, maxStoppedNames);
   const stopped = known
     .flatMap(({ name, stopped }) => stopped.map((each) => [name, each.toLowerCase()] as const))
     .filter(([, name]) => isDnsName(name))
     .slice(0, maxStoppedNames);
-  const stoppedOf = Map.groupBy(stopped, ([project]) => project);
-  const runningOf = Map.groupBy(running, ({ project }) => project);
-  return [...new Set([...runningOf.keys(), ...known.map(({ name }) => name)])]
+  const stoppedByProject = Map.groupBy(stopped, ([project]) => project);
+  const runningByProject = Map.groupBy(running, ({ project }) => project);
+  return [...new Set([...runningByProject.keys(), ...known.map(({ name }) => name)])]
     .filter((name) => name.length <= 253)
     .sort()
     .map((name) => {
-      const own = runningOf.get(name) ?? [];
+      const own = runningByProject.get(name) ?? [];
       const stateful = own.filter((each) => each.isStateful).map((each) => each.address);
       const addresses = name === noProject ? [] : own.map((each) => each.address);
       const hasOwnNetwork = addresses.length > 0 && own.every((each) => each.hasOwnNetwork);
       return {
         name,
         addresses,
-        stopped: (stoppedOf.get(name) ?? []).map(([, each]) => each),
+        stopped: (stoppedByProject.get(name) ?? []).map(([, each]) => each),
         ...(stateful.length > 0 && { stateful }),
         ...(hasOwnNetwork && { hasOwnNetwork }),
       };

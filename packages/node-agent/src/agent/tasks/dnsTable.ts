@@ -50,7 +50,7 @@ export interface NameTable {
 }
 
 /** Returns a function that looks up served names. It indexes them at its first call, which few hosts ever make. */
-function lookupIn(
+function createNameLookup(
   served: MemberRecords,
   byMember: Inputs['byMember'],
 ): (name: string) => readonly Published[] {
@@ -80,7 +80,7 @@ export function nameTable(inputs: Inputs): NameTable {
     ]),
   );
   const copies = chooseCopies(inputs);
-  const passedOver = new Set(
+  const unchosenCopies = new Set(
     copies.flatMap(({ name, chosen, copies: all }) =>
       all.flatMap(({ member }) => (member === chosen ? [] : `${member} ${name}`)),
     ),
@@ -88,11 +88,11 @@ export function nameTable(inputs: Inputs): NameTable {
   const chosen = new Map(
     [...undisputed].map(([member, records]) => [
       member,
-      records.filter(([name]) => !passedOver.has(`${member} ${name}`)),
+      records.filter(([name]) => !unchosenCopies.has(`${member} ${name}`)),
     ]),
   );
   const served = servedRecords(chosen, inputs.isReachable);
-  const published = lookupIn(served, byMember);
+  const published = createNameLookup(served, byMember);
   const ambiguities = ambiguitiesIn(inputs.containers, { isInPool: inputs.isInPool, published });
   const records = [...undisputed.values()].flat();
   const [count, limit] = [records.length, dnsLimits.records];

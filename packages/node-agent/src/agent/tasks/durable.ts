@@ -3,7 +3,7 @@ import { oncePerTurn } from '../../support/turns.ts';
 import type { Parts } from '../runtime/parts.ts';
 import type { Tasks } from '../runtime/tasks.ts';
 
-export function settleDurable({ durable }: Parts): Tasks['durable'] {
+export function createDurableTask({ durable }: Parts): Tasks['durable'] {
   const waiters = new Set<() => void>();
   let isStopped = false;
   let retry: NodeJS.Timeout | undefined;
@@ -14,19 +14,19 @@ export function settleDurable({ durable }: Parts): Tasks['durable'] {
     if (durable.isWaiting) retry = setTimeout(check, 500);
     for (const wake of waiters) wake();
   });
-  const until: Tasks['durable']['until'] = (condition, waitMs, signal) =>
+  const waitUntil: Tasks['durable']['until'] = (condition, waitMs, signal) =>
     new Promise((resolve) => {
-      let isLate = false;
+      let isTimedOut = false;
       const timer = setTimeout(
         () => {
-          isLate = true;
+          isTimedOut = true;
           wake();
         },
         Math.min(waitMs, 2 ** 31 - 1),
       );
       const wake = (): void => {
         const isMet = !isStopped && condition();
-        if (!isMet && !isLate && !signal.aborted) return;
+        if (!isMet && !isTimedOut && !signal.aborted) return;
         clearTimeout(timer);
         waiters.delete(wake);
         signal.removeEventListener('abort', wake);
@@ -39,7 +39,7 @@ export function settleDurable({ durable }: Parts): Tasks['durable'] {
     });
   return {
     check,
-    until,
+    until: waitUntil,
     stop() {
       isStopped = true;
       clearTimeout(retry);

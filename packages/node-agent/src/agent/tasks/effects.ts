@@ -8,37 +8,37 @@ import { isRetired } from '@hedgerow/core/internal/checkpoint';
 import { bytesOf } from '@hedgerow/core/replica';
 import type { RunDirectory } from '../../rundir/index.ts';
 import { detach } from '../../support/bugs.ts';
-import { type DepartureNeeds, onForgotten, resumeLeave } from '../operations/departures.ts';
+import { type DepartureDeps, onForgotten, resumeLeave } from '../operations/departures.ts';
 import { pruneTokens } from '../operations/tokens.ts';
-import { alarmFor } from '../runtime/audience.ts';
-import { noteEnd, onLeft } from '../runtime/memberEnd.ts';
-import { learnPeers } from '../runtime/network.ts';
+import { rewordAlarm } from '../runtime/audience.ts';
+import { onLeft, recordMemberEnd } from '../runtime/memberEnd.ts';
+import { updateTransportPeers } from '../runtime/network.ts';
 import type { Parts } from '../runtime/parts.ts';
-import { followOwnSpace } from '../runtime/routing.ts';
+import { createRouteRefresher } from '../runtime/routing.ts';
 import type { ShellPorts, StoragePorts } from '../runtime/shell.ts';
 import type { Tasks } from '../runtime/tasks.ts';
-import { type Start, storeOfflineBlocks } from '../setup/start.ts';
-import { withNames } from '../status/reports.ts';
+import { type StartInput, storeOfflineBlocks } from '../setup/start.ts';
+import { withMemberNames } from '../status/reports.ts';
 import { type FailedVotes, watchFailedVotes } from './failedVotes.ts';
 
-type Needs = DepartureNeeds &
+type Dependencies = DepartureDeps &
   Pick<
     Parts,
     | 'compact'
     | 'guests'
     | 'journal'
-    | 'lateStore'
+    | 'deferredStore'
     | 'poolFiles'
     | 'preSharedKeys'
     | 'routes'
-    | 'shelve'
+    | 'evictUpdate'
     | 'votes'
   >;
 
 /** The other tasks that effects call. */
-type Callees = Pick<
+type TaskDependencies = Pick<
   Tasks,
-  | 'announcing'
+  | 'announcer'
   | 'copies'
   | 'draining'
   | 'durable'
@@ -51,38 +51,38 @@ type Callees = Pick<
   | 'statusPublisher'
 >;
 
-const unpublishedFence =
+const unpublishedFenceText =
   'the migration fence must first be written to the run directory, which is not writable';
 
 /**
  * Writes the fence to the pool files if they lack it, and returns true if they have it now. Until then the `persist`
  * effect fails, so that this node cannot confirm a fence that its plugins do not know.
  */
-function publishFence({ poolFiles }: Needs): boolean {
+function publishFence({ poolFiles }: Dependencies): boolean {
   if (!poolFiles.isFencePublished()) poolFiles.write();
   return poolFiles.isFencePublished();
 }
 
 /** Creates the task that performs the reducer's effects. Once it starts, the shell processes its queued inputs. */
-export function runEffects(parts: Needs, tasks: Callees): Tasks['effects'] {
+export function runEffects(parts: Dependencies, tasks: TaskDependencies): Tasks['effects'] {
   const failedVotes = watchFailedVotes(parts);
   return {
-    start: () => parts.shell.connect(portsOf(parts, tasks, failedVotes)),
+    start: () => parts.shell.connect(createShellPorts(parts, tasks, failedVotes)),
     stop: failedVotes.stop,
   };
 }
 
-function storagePorts(parts: Needs, failedVotes: FailedVotes): StoragePorts {
-  const { state, lateStore, log } = parts;
+function storagePorts(parts: Dependencies, failedVotes: FailedVotes): StoragePorts {
+  const { state, deferredStore, log } = parts;
   return {
     persist: ({ register, update }) => {
-      if (!publishFence(parts)) return refuse('run-directory', unpublishedFence);
-      const own = update === undefined ? [] : [bytesOf(update)];
+      if (!publishFence(parts)) return refuse('run-directory', unpublishedFenceText);
+      const ownUpdates = update === undefined ? [] : [bytesOf(update)];
       // Store the queued updates of other members in the same transaction, because the register may depend on them.
-      const stored = lateStore.storeWith((waiting) =>
+      const stored = deferredStore.storeWith((queued) =>
         state.store.persist({
           ...(register === undefined ? {} : { register }),
-          updates: [...waiting, ...own],
+          updates: [...queued, ...ownUpdates],
         }),
       );
       if (!stored.ok || register === undefined) return stored;
@@ -92,9 +92,11 @@ function storagePorts(parts: Needs, failedVotes: FailedVotes): StoragePorts {
     },
     persistAcceptor: (record) => {
       // The queued updates share the vote's sync. On a full disk, the vote alone may still fit.
-      const both = lateStore.storeWith((waiting) => state.store.persistAcceptor(record, waiting));
-      const isFull = !both.ok && both.error.code === 'storage-full';
-      const stored = isFull ? state.store.persistAcceptor(record) : both;
+      const combinedWrite = deferredStore.storeWith((queued) =>
+        state.store.persistAcceptor(record, queued),
+      );
+      const isFull = !combinedWrite.ok && combinedWrite.error.code === 'storage-full';
+      const stored = isFull ? state.store.persistAcceptor(record) : combinedWrite;
       if (stored.ok) return stored;
       log.warn({ owner: record.owner }, stored.error.message);
       failedVotes.report(stored.error.message);
@@ -102,7 +104,7 @@ function storagePorts(parts: Needs, failedVotes: FailedVotes): StoragePorts {
     },
     persistOffline: (offlineBlocks) => storeOfflineBlocks(state.store, offlineBlocks),
     persistCheckpoint: (bytes, update) => {
-      lateStore.flush();
+      deferredStore.flush();
       const stored = state.store.persistCheckpoint(bytes, update && bytesOf(update));
       if (!stored.ok) log.warn({ problem: stored.error.message }, 'cannot store a checkpoint');
       return stored;
@@ -110,18 +112,22 @@ function storagePorts(parts: Needs, failedVotes: FailedVotes): StoragePorts {
     dropAcceptor: (owner, epoch) => {
       // The proof that the epoch has ended may still be queued. If any queued update was lost, keep the acceptor's
       // record until the next start.
-      const dropped = lateStore.flush() && state.store.dropAcceptor(owner, epoch);
+      const dropped = deferredStore.flush() && state.store.dropAcceptor(owner, epoch);
       if (dropped && !dropped.ok) log.debug({ owner }, dropped.error.message);
     },
-    storeLater: (update) => lateStore.storeLater(bytesOf(update)),
-    storeNow: () => lateStore.flush(),
+    storeLater: (update) => deferredStore.storeLater(bytesOf(update)),
+    storeNow: () => deferredStore.flush(),
   };
 }
 
-function portsOf(parts: Needs, tasks: Callees, failedVotes: FailedVotes): ShellPorts {
+function createShellPorts(
+  parts: Dependencies,
+  tasks: TaskDependencies,
+  failedVotes: FailedVotes,
+): ShellPorts {
   const { transport, runDirectory, log, events } = parts;
   const { statusPublisher, hints, lan, names } = tasks;
-  const updateRoutes = followOwnSpace(parts);
+  const updateRoutes = createRouteRefresher(parts);
   let isPruningDue = false;
   function pruneWhenIdle(): void {
     isPruningDue = true;
@@ -133,18 +139,18 @@ function portsOf(parts: Needs, tasks: Callees, failedVotes: FailedVotes): ShellP
     gossip: (update, since) => {
       transport.gossip(bytesOf(parts.env.replica.sent(update, since)));
       // The update is in the database and in the replicated set by now, so its bytes can leave memory.
-      parts.shelve(bytesOf(update));
+      parts.evictUpdate(bytesOf(update));
     },
-    peers: () => learnPeers(parts),
+    peers: () => updateTransportPeers(parts),
     block: (effect) => {
       if (!parts.poolFiles.isComplete()) parts.poolFiles.write();
       // Tell plugins when the offline blocks expire, before any such block is published.
-      if (parts.shell.state.offline?.untilMs !== undefined) statusPublisher.now();
-      runBlock(runDirectory, lan, effect);
+      if (parts.shell.state.offline?.untilMs !== undefined) statusPublisher.publishNow();
+      runBlockEffect(runDirectory, lan, effect);
     },
     event: (event) => {
       // The alarm may have closed the blocks, so plugins need the reason immediately.
-      if (event.type === 'alarm') statusPublisher.now();
+      if (event.type === 'alarm') statusPublisher.publishNow();
       if (event.type === 'names') names.changed();
       if (event.type === 'checkpoint') {
         // Prune in a later turn of the event loop, because adopting has already made this one long.
@@ -159,12 +165,12 @@ function portsOf(parts: Needs, tasks: Callees, failedVotes: FailedVotes): ShellP
       // and compaction would lose it.
       if (isPruningDue) prune(parts);
       isPruningDue = false;
-      if (isRoutine) statusPublisher.later();
-      else statusPublisher.soon();
+      if (isRoutine) statusPublisher.publishLater();
+      else statusPublisher.publishSoon();
       hints.check();
       tasks.durable.check();
       tasks.copies.check();
-      tasks.announcing.followLevels();
+      tasks.announcer.announceLevels();
       updateRoutes();
     },
     fail: (error) => {
@@ -178,15 +184,17 @@ function portsOf(parts: Needs, tasks: Callees, failedVotes: FailedVotes): ShellP
 }
 
 /** Returns a predicate that rejects records voided by a dispute resolution, because those transferred nothing. */
-function isInForce({ env }: Needs): (record: SignedRecord) => boolean {
+function isInForce({ env }: Dependencies): (record: SignedRecord) => boolean {
   return ({ body }) => env.replica.view.status(recordId(body)) !== 'fallen';
 }
 
-function onEvent(parts: Needs, tasks: Callees, event: ClusterEvent): void {
+function onEvent(parts: Dependencies, tasks: TaskDependencies, event: ClusterEvent): void {
   const { events, journal, routes } = parts;
   switch (event.type) {
     case 'ownership':
-      journal.records(event.records.filter(isInForce(parts)), (member) => withNames(parts, member));
+      journal.queueRecords(event.records.filter(isInForce(parts)), (member) =>
+        withMemberNames(parts, member),
+      );
       events.emit('ownership', event.records);
       // Scan the host when space arrives, because containers of an earlier member of this machine may use it.
       if (event.records.some(({ body }) => body.owner === parts.state.key.member))
@@ -195,13 +203,13 @@ function onEvent(parts: Needs, tasks: Callees, event: ClusterEvent): void {
       return;
     case 'members':
       events.emit('members', event.members);
-      learnPeers(parts);
+      updateTransportPeers(parts);
       routes?.update();
       return;
     case 'pools':
       // Write the files first, so that plugins stop allocating newly excluded addresses before the change is reported.
       parts.poolFiles.write();
-      journal.pools(event.pools);
+      journal.logPools(event.pools);
       events.emit('pools', event.pools);
       routes?.update();
       return;
@@ -211,8 +219,8 @@ function onEvent(parts: Needs, tasks: Callees, event: ClusterEvent): void {
       // Inspect the host again, because migrations decide which overlaps with its networks are expected.
       return tasks.host.check();
     case 'alarm':
-      noteEnd(parts, event.alarm);
-      events.emit('alarm', alarmFor(parts.options, event.alarm));
+      recordMemberEnd(parts, event.alarm);
+      events.emit('alarm', rewordAlarm(parts.options, event.alarm));
       return;
     case 'clones':
       return tasks.copies.store(event.record);
@@ -228,13 +236,17 @@ function onEvent(parts: Needs, tasks: Callees, event: ClusterEvent): void {
 }
 
 /** Starts the reducer, with the blocks that were found in the run directory. */
-export function greet(parts: Needs, start: Start, found: readonly BlockUsage[]): void {
-  learnPeers(parts);
+export function startReducer(
+  parts: Dependencies,
+  start: StartInput,
+  found: readonly BlockUsage[],
+): void {
+  updateTransportPeers(parts);
   parts.shell.dispatch({ ...start, isLeaving: resumeLeave(parts), found });
 }
 
 /** Performs an effect on a block in the run directory. */
-function runBlock(
+function runBlockEffect(
   runDirectory: RunDirectory,
   lan: Tasks['lan'],
   effect: Extract<Effect, { pool: string }>,
@@ -246,9 +258,9 @@ function runBlock(
 }
 
 /** After a checkpoint, drops what the agent kept about the history that it replaces. */
-function prune(parts: Needs): void {
+function prune(parts: Dependencies): void {
   const { env, state, log, departures } = parts;
-  parts.lateStore.flush();
+  parts.deferredStore.flush();
   parts.compact();
   parts.votes.prune();
   for (const peer of parts.guests.takeAdmitted()) detach(parts.transport.disconnect(peer));

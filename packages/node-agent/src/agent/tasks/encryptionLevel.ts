@@ -6,37 +6,37 @@
  * only when all have, because 0.4.0 rejects it.
  */
 import { encryptionLevel, featureLevel } from '@hedgerow/core/internal/levels';
-import { membersBelow } from '../admission/levels.ts';
+import { membersBelowLevel } from '../admission/levels.ts';
 import type { Parts } from '../runtime/parts.ts';
 
-type Needs = Pick<Parts, 'env' | 'log' | 'shell' | 'state' | 'tunnel'>;
+type Dependencies = Pick<Parts, 'env' | 'log' | 'shell' | 'state' | 'tunnel'>;
 
 /** What a node may announce. */
-interface Offer {
+interface LevelOffer {
   readonly level: number;
   readonly tunnelKey?: string;
 }
 
 /** Returns the level and key to announce now. Before it returns level 6, it closes the database to older releases. */
-export function prepareOffer(parts: Needs): Offer {
+export function prepareLevelOffer(parts: Dependencies): LevelOffer {
   const tunnelKey = parts.tunnel?.key;
-  if (tunnelKey === undefined && !isRequested(parts)) return { level: featureLevel };
+  if (tunnelKey === undefined && !isEncryptionRequested(parts)) return { level: featureLevel };
   const marked = parts.state.store.markEncryption();
   if (!marked.ok) {
     parts.log.warn({}, `cannot prepare for the encrypted tunnel: ${marked.error.message}`);
     return { level: featureLevel };
   }
-  return { level: encryptionLevel, ...(tunnelKey && isReadByAll(parts) && { tunnelKey }) };
+  return { level: encryptionLevel, ...(tunnelKey && allSupportEncryption(parts) && { tunnelKey }) };
 }
 
-function isRequested({ env: { replica } }: Needs): boolean {
+function isEncryptionRequested({ env: { replica } }: Dependencies): boolean {
   const { levels, members } = replica;
   if (levels === undefined) return false;
   return [...members.keys()].some((member) => levels.of(member) >= encryptionLevel);
 }
 
-function isReadByAll({ env, shell: { state } }: Needs): boolean {
+function allSupportEncryption({ env, shell: { state } }: Dependencies): boolean {
   if ((env.replica.levels?.needed ?? 0) >= encryptionLevel) return true;
   // Before it has booted, a node may not know all members.
-  return state.booted && membersBelow(env, state.member, encryptionLevel).length === 0;
+  return state.booted && membersBelowLevel(env, state.member, encryptionLevel).length === 0;
 }

@@ -1,8 +1,8 @@
 /** Keeps the alarm `storage` raised while this node cannot store its votes as a guardian. */
 import { alarm } from '@hedgerow/core/internal/diagnostics';
-import { alarmFor } from '../runtime/audience.ts';
+import { rewordAlarm } from '../runtime/audience.ts';
 import type { Parts } from '../runtime/parts.ts';
-import { every } from './schedule.ts';
+import { intervalTask } from './schedule.ts';
 
 /** The time from a failed write to a test write, in milliseconds. It exceeds a proposer's longest pause by default. */
 const retryMs = 15_000;
@@ -22,7 +22,7 @@ export function watchFailedVotes(
 ): FailedVotes {
   const { events, options, reports, state } = parts;
   let isStopped = false;
-  const timer = every(retryMs, () => {
+  const timer = intervalTask(retryMs, () => {
     // The value changes, because SQLite may skip a write that changes nothing.
     if (!state.store.putNotes({ 'test write': String(Date.now()) }).ok) return;
     reports.failedVotes = [];
@@ -31,12 +31,12 @@ export function watchFailedVotes(
   return {
     report(detail) {
       if (isStopped) return;
-      const raised = alarm('storage', 'vote-failed', { detail });
+      const storageAlarm = alarm('storage', 'vote-failed', { detail });
       const isNew = !reports.failedVotes?.length;
-      reports.failedVotes = [raised];
+      reports.failedVotes = [storageAlarm];
       timer.stop();
       timer.start();
-      if (isNew) events.emit('alarm', alarmFor(options, raised));
+      if (isNew) events.emit('alarm', rewordAlarm(options, storageAlarm));
     },
     stop() {
       isStopped = true;

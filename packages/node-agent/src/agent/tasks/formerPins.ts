@@ -7,17 +7,17 @@ import { loadKey, signerOf } from '../../identity/keys/index.ts';
 import { keyPath } from '../../store/index.ts';
 import type { Parts } from '../runtime/parts.ts';
 import type { Task } from '../runtime/tasks.ts';
-import { formerPath } from '../setup/joinAnew.ts';
-import { every } from './schedule.ts';
+import { formerStatePath } from '../setup/joinAnew.ts';
+import { intervalTask } from './schedule.ts';
 
-const everyMs = 2_000;
+const intervalMs = 2_000;
 
 /** Creates the task. Start it after the reducer. */
 export function endFormerPins({ env, shell, options }: Parts): Task {
-  const former = loadKey(keyPath(formerPath(options.stateDir)));
-  if (!former.ok) return {};
-  const signer = signerOf(former.value);
-  return every(everyMs, () => {
+  const formerKey = loadKey(keyPath(formerStatePath(options.stateDir)));
+  if (!formerKey.ok) return {};
+  const signer = signerOf(formerKey.value);
+  return intervalTask(intervalMs, () => {
     const statement = departedPins(env).find(({ member }) => member === signer.member);
     if (statement === undefined) return;
     const entries = [signPins(signer, shell.state.network, statement, [])];

@@ -2,37 +2,37 @@
 import { AllocationLog, auditSteps, noBootId } from '../../rundir/index.ts';
 import { detach } from '../../support/bugs.ts';
 import { atOnce, inTurns, type Steps } from '../../support/turns.ts';
-import { placeOf } from '../runtime/assemble.ts';
+import { runLocation } from '../runtime/assemble.ts';
 import type { Parts } from '../runtime/parts.ts';
 import type { Task } from '../runtime/tasks.ts';
-import { every, unlessRunning } from './schedule.ts';
+import { intervalTask, skipIfRunning } from './schedule.ts';
 
 /**
  * The interval between audits, which compare the allocation log with the run directory. It is shorter than the default
  * cooldown, because an audit reads the files that record cooldowns.
  */
-const auditSeconds = 20;
+const auditIntervalSeconds = 20;
 
 /** Creates the task that logs allocations. It does nothing in an embedded agent without a logger. */
 export function logAllocations(parts: Parts): Task {
   if (parts.options.log === undefined || parts.bootId === noBootId) return {};
-  const place = placeOf(parts);
+  const place = runLocation(parts);
   const log = new AllocationLog(place, parts.log);
-  let [seconds, auditedMs, isFailing] = [0, Date.now(), false];
+  let [seconds, lastAuditMs, isFailing] = [0, Date.now(), false];
   let report: Steps<void> | undefined;
   let running: Steps<void> | undefined;
   function* tick(): Steps<void> {
     if (seconds === 0) yield* log.open();
-    const phase = seconds++ % auditSeconds;
+    const phase = seconds++ % auditIntervalSeconds;
     yield* log.drain();
     if (phase === 1) {
-      const sinceMs = auditedMs;
-      auditedMs = Date.now();
+      const sinceMs = lastAuditMs;
+      lastAuditMs = Date.now();
       report = yield* auditSteps(place, log, sinceMs);
     }
     if (phase === 4 && report) yield* report;
   }
-  function* guarded(steps: Steps<void>): Steps<void> {
+  function* catchErrors(steps: Steps<void>): Steps<void> {
     try {
       yield* steps;
       isFailing = false;
@@ -41,11 +41,11 @@ export function logAllocations(parts: Parts): Task {
       isFailing = true;
     }
   }
-  const run = unlessRunning(() => {
-    running = guarded(tick());
+  const run = skipIfRunning(() => {
+    running = catchErrors(tick());
     return inTurns(running);
   });
-  const timer = every(1000, run);
+  const timer = intervalTask(1000, run);
   return {
     start() {
       detach(run());
@@ -54,7 +54,8 @@ export function logAllocations(parts: Parts): Task {
     stop() {
       timer.stop();
       // Log all queued changes before stopping, because a reboot would discard the queue.
-      for (const steps of [running, log.drain(), log.drain()]) if (steps) atOnce(guarded(steps));
+      for (const steps of [running, log.drain(), log.drain()])
+        if (steps) atOnce(catchErrors(steps));
     },
   };
 }

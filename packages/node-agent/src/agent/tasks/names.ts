@@ -18,21 +18,21 @@ import {
 } from '@hedgerow/core/internal/names';
 import { nodeFiles, watchReleases } from '../../rundir/index.ts';
 import { oncePerTurn } from '../../support/turns.ts';
-import { placeOf } from '../runtime/assemble.ts';
+import { runLocation } from '../runtime/assemble.ts';
 import type { Parts } from '../runtime/parts.ts';
 import type { Tasks } from '../runtime/tasks.ts';
 import { namesNote } from '../setup/start.ts';
 
 /** The least time between writes of the table of sticky names. Peers resend what a crash loses. Milliseconds. */
-const storeMs = 500;
+const storeDelayMs = 500;
 
 /** Creates the task that synchronizes sticky names. It does nothing until one of its methods is called. */
 export function watchNames(parts: Parts): Tasks['names'] {
   const { shell, env } = parts;
-  const place = placeOf(parts);
-  let last: unknown;
-  let soon: NodeJS.Immediate | undefined;
-  let storing: NodeJS.Timeout | undefined;
+  const place = runLocation(parts);
+  let lastObservation: unknown;
+  let publishTimer: NodeJS.Immediate | undefined;
+  let storeTimer: NodeJS.Timeout | undefined;
   let isStopped = false;
   const watch = watchReleases(place, oncePerTurn(check));
   function publishNames(): void {
@@ -52,17 +52,17 @@ export function watchNames(parts: Parts): Tasks['names'] {
     const atMs = Date.now();
     const pools = parts.pools.filter(isClusterSticky);
     const addresses = pools.flatMap(({ name }) => listObservedNames(nodeFiles, place, name));
-    const seen = { addresses, questions: readVmQueries(nodeFiles, place, atMs) };
-    if (shell.state.names.seen === undefined || !isDeepStrictEqual(seen, last)) {
+    const observation = { addresses, questions: readVmQueries(nodeFiles, place, atMs) };
+    if (shell.state.names.seen === undefined || !isDeepStrictEqual(observation, lastObservation)) {
       watch(addresses);
-      shell.dispatch({ type: 'namesSeen', ...seen, atMs });
+      shell.dispatch({ type: 'namesSeen', ...observation, atMs });
     }
-    last = seen;
+    lastObservation = observation;
     publishNames();
   }
   function store(): void {
-    clearTimeout(storing);
-    storing = undefined;
+    clearTimeout(storeTimer);
+    storeTimer = undefined;
     const stored = parts.state.store.putNotes({
       [namesNote]: JSON.stringify(bindingsOf(shell.state)),
     });
@@ -73,17 +73,17 @@ export function watchNames(parts: Parts): Tasks['names'] {
     check,
     changed() {
       if (isStopped) return;
-      storing ??= setTimeout(store, storeMs);
-      soon ??= setImmediate(() => {
-        soon = undefined;
+      storeTimer ??= setTimeout(store, storeDelayMs);
+      publishTimer ??= setImmediate(() => {
+        publishTimer = undefined;
         publishNames();
       });
     },
     stop() {
       isStopped = true;
       watch([]);
-      clearImmediate(soon);
-      if (storing !== undefined) store();
+      clearImmediate(publishTimer);
+      if (storeTimer !== undefined) store();
     },
   };
 }

@@ -18,12 +18,12 @@ import type { Tasks } from '../runtime/tasks.ts';
 const maxHints = 4096;
 const minPauseMs = 1000;
 /** The largest share of its time that the agent spends writing owner hints. A slow write delays the next one. */
-const costShare = 0.02;
+const maxTimeShare = 0.02;
 /**
  * The pause between writes grows by this much per member. A larger cluster has both a longer file and more changes, and
  * the cost must not grow with their product.
  */
-const pauseMsAMember = 10;
+const pauseMsPerMember = 10;
 
 /** Creates the task that writes the owner hints. It writes nothing until a change is reported. */
 export function createOwnerHints(parts: Parts): Tasks['hints'] {
@@ -44,7 +44,7 @@ export function createOwnerHints(parts: Parts): Tasks['hints'] {
       parts.runDirectory.setOwners(name, [...obstacles.hints(name), ...owners]);
     }
     const costMs = performance.now() - startMs;
-    pauseMs = Math.max(minPauseMs, costMs / costShare, present.size * pauseMsAMember);
+    pauseMs = Math.max(minPauseMs, costMs / maxTimeShare, present.size * pauseMsPerMember);
   }
   return {
     changed,
@@ -70,9 +70,9 @@ export function ownerHints(
   for (const piece of view.pieces(pool)) {
     if (piece.owner === self) continue;
     const length = Number(piece.prefix.slice(piece.prefix.lastIndexOf('/') + 1));
-    const same = byLength.get(length);
-    if (same === undefined) byLength.set(length, [piece]);
-    else if (same.length < maxHints) same.push(piece);
+    const sameLength = byLength.get(length);
+    if (sameLength === undefined) byLength.set(length, [piece]);
+    else if (sameLength.length < maxHints) sameLength.push(piece);
   }
   const sizes = [...byLength].sort(([a], [b]) => a - b);
   return sizes
@@ -94,7 +94,7 @@ export function ownerHints(
 const checkDelayMs = 100;
 
 /** Tracks why the blocks that waiting containers have requested have not arrived. */
-interface Obstacles {
+interface ObstacleWatcher {
   /** Schedules a check of why requested blocks have not arrived. Call it after each step of the reducer. */
   check(): void;
   hints(pool: string): readonly OwnerHint[];
@@ -105,18 +105,18 @@ interface Obstacles {
  * Watches the reasons why requested blocks have not arrived. It calls `changed` when they change, at most ten times a
  * second.
  */
-export function watchObstacles({ shell, env }: Parts, changed: () => void): Obstacles {
+export function watchObstacles({ shell, env }: Parts, changed: () => void): ObstacleWatcher {
   let timer: NodeJS.Timeout | undefined;
   let lastReported = '';
   let isStopped = false;
   const requests = () => [...internalState(shell.state).requests.values()];
   function compare(): void {
     timer = undefined;
-    const now = requests()
+    const current = requests()
       .map(({ pool, block, owner, obstacle }) => JSON.stringify([pool, block, owner, obstacle]))
       .join();
-    if (now !== lastReported) changed();
-    lastReported = now;
+    if (current !== lastReported) changed();
+    lastReported = current;
   }
   return {
     check() {

@@ -1,35 +1,36 @@
 /** The exchanges with other members that bypass the reducer. */
 
 import { answerQuery } from '../operations/addressQueries.ts';
-import { type LeaveCallees, obeyLeave } from '../operations/departures.ts';
+import { handleLeaveOrder, type LeaveTasks } from '../operations/departures.ts';
 import { handleRevocation } from '../operations/members.ts';
 import { answerScanRequest } from '../operations/migratingMembers.ts';
 import type { Parts } from '../runtime/parts.ts';
 import type { RequestHandlers, Task, Tasks } from '../runtime/tasks.ts';
-import { aboutOf } from '../status/about.ts';
+import { encodeOwnSummary } from '../status/about.ts';
 import { encodeOwnHealth } from '../status/nodeHealth.ts';
 import { encodeOwnRoutes } from '../status/nodeRoutes.ts';
 import { encodeOwnAlarms } from '../status/nodes.ts';
-import { every } from './schedule.ts';
+import { intervalTask } from './schedule.ts';
 
 /** Creates the task that answers other members' requests. Once started, it answers until the transport stops. */
 export function answerRequests(
   parts: Parts,
-  tasks: LeaveCallees & Pick<Tasks, 'dns'>,
+  tasks: LeaveTasks & Pick<Tasks, 'dns'>,
 ): Tasks['requests'] {
   let handlers: RequestHandlers | undefined;
   return {
     handlers: () => handlers,
     start() {
       handlers = {
-        about: () => aboutOf(parts),
+        nodeSummary: () => encodeOwnSummary(parts),
         alarms: () => encodeOwnAlarms(parts),
         routes: () => encodeOwnRoutes(parts),
         health: () => encodeOwnHealth(parts),
         query: async (question, from) =>
           tasks.dns.answer(question, from) ?? answerQuery(parts, question),
         scan: () => answerScanRequest(parts),
-        obey: (order) => void (handleRevocation(parts, order) || obeyLeave(parts, tasks, order)),
+        handleOrder: (order) =>
+          void (handleRevocation(parts, order) || handleLeaveOrder(parts, tasks, order)),
       };
     },
   };
@@ -39,8 +40,8 @@ export function answerRequests(
  * Creates the task that resends this node's pre-shared keys to its peers at each heartbeat during a key rotation. A
  * short partition can lose the new key or its confirmation without ending the connection.
  */
-export function repeatKeys({ preSharedKeys, transport, shell }: Parts): Task {
-  return every(shell.state.tuning.heartbeatMs, () => {
+export function resendKeys({ preSharedKeys, transport, shell }: Parts): Task {
+  return intervalTask(shell.state.tuning.heartbeatMs, () => {
     const { encodedRing, keys } = preSharedKeys;
     if (encodedRing !== undefined && keys.length > 1) transport.sendKeys(encodedRing);
   });

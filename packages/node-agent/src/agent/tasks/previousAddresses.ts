@@ -12,21 +12,21 @@ import {
 } from '../../rundir/index.ts';
 import { detach } from '../../support/bugs.ts';
 import { atOnce, inTurns, type Steps } from '../../support/turns.ts';
-import { placeOf } from '../runtime/assemble.ts';
+import { runLocation } from '../runtime/assemble.ts';
 import type { Parts } from '../runtime/parts.ts';
 import type { Task } from '../runtime/tasks.ts';
-import { every, unlessRunning } from './schedule.ts';
+import { intervalTask, skipIfRunning } from './schedule.ts';
 
 /** An update runs at least this often, because released addresses age and a write may have failed. */
-const refreshMs = 60_000;
+const refreshIntervalMs = 60_000;
 /** After an update, the task pauses for a second per this many allocated addresses. */
 const addressesPerSecond = 1_000;
 
 /** Creates the task that maintains the previous addresses of all pools. It must start before a block opens. */
 export function keepPreviousAddresses(parts: Parts): Task {
   if (parts.bootId === noBootId) return {};
-  const end = new AbortController();
-  const context = contextOf(parts, end.signal);
+  const stopController = new AbortController();
+  const context = contextOf(parts, stopController.signal);
   const { place, hasReserve } = context;
   const records = new Map<string, PreviousAddresses>();
   function recordOf(pool: string): PreviousAddresses {
@@ -34,17 +34,18 @@ export function keepPreviousAddresses(parts: Parts): Task {
     records.set(pool, record);
     return record;
   }
-  let [lastStamp, updatedMs, pauseSeconds] = ['', 0, 0];
+  let [lastFingerprint, updatedMs, pauseSeconds] = ['', 0, 0];
   let running: Steps<void> | undefined;
   function* update(): Steps<void> {
     const { pools } = parts;
-    const seen = pools.map(({ name }) => [
+    const poolStamps = pools.map(({ name }) => [
       files.lstat(previousPath(place, name)),
       hasReserve(name),
     ]);
-    const stamp = JSON.stringify(seen) + (yield* claimsStamp(files, place));
-    if (stamp === lastStamp && performance.now() - updatedMs < refreshMs) return;
-    [lastStamp, updatedMs] = [stamp, performance.now()];
+    const fingerprint = JSON.stringify(poolStamps) + (yield* claimsStamp(files, place));
+    if (fingerprint === lastFingerprint && performance.now() - updatedMs < refreshIntervalMs)
+      return;
+    [lastFingerprint, updatedMs] = [fingerprint, performance.now()];
     const claimed = yield* claimedNames(files, place);
     for (const pool of pools) {
       const record = recordOf(pool.name);
@@ -53,9 +54,9 @@ export function keepPreviousAddresses(parts: Parts): Task {
     }
     pauseSeconds = Math.floor(claimed.size / addressesPerSecond);
   }
-  const timer = every(
+  const timer = intervalTask(
     1000,
-    unlessRunning(async () => {
+    skipIfRunning(async () => {
       if (pauseSeconds-- > 0) return;
       running = update();
       await inTurns(running);
@@ -68,7 +69,7 @@ export function keepPreviousAddresses(parts: Parts): Task {
     },
     stop() {
       timer.stop();
-      end.abort();
+      stopController.abort();
       running?.return();
       updatedMs = Number.NEGATIVE_INFINITY;
       atOnce(update());
@@ -76,10 +77,10 @@ export function keepPreviousAddresses(parts: Parts): Task {
   };
 }
 
-function contextOf(parts: Parts, end: AbortSignal): PreviousContext {
+function contextOf(parts: Parts, stopSignal: AbortSignal): PreviousContext {
   return {
     files,
-    place: placeOf(parts),
+    place: runLocation(parts),
     notes: parts.state.store,
     wallMs: Date.now,
     members: () => parts.env.replica.present.size,
@@ -90,7 +91,7 @@ function contextOf(parts: Parts, end: AbortSignal): PreviousContext {
     onReuse({ address }, { network, containerId }) {
       // Docker generates a new MAC address at each start, and not every version announces it.
       if (network === 'docker' && address.family === 4 && parts.routes !== undefined)
-        detach(announceMac(formatAddress(address), containerId.replaceAll('-', ':'), end));
+        detach(announceMac(formatAddress(address), containerId.replaceAll('-', ':'), stopSignal));
     },
   };
 }

@@ -48,12 +48,12 @@ import {
   routeModeOf,
 } from '../../host/network/index.ts';
 import type { Parts } from '../runtime/parts.ts';
-import { withoutHostsHere } from '../runtime/poolsHere.ts';
+import { withHostsExcluded } from '../runtime/poolsHere.ts';
 import type { Task } from '../runtime/tasks.ts';
 import { addressesToProbe, batchesOf, batchSize } from './probeTargets.ts';
-import { every } from './schedule.ts';
+import { intervalTask } from './schedule.ts';
 
-type Needs = Pick<
+type Dependencies = Pick<
   Parts,
   | 'options'
   | 'log'
@@ -71,10 +71,10 @@ type Needs = Pick<
 /** The last result of each batch, by its prefix: what was logged, and when it was reported. */
 type Results = Map<string, { readonly text: string; readonly atMs: number }>;
 
-const never = Number.MIN_SAFE_INTEGER;
+const neverMs = Number.MIN_SAFE_INTEGER;
 
 /** One batch of a holding in hold-down, with the addresses that containers may have, and what the hold-down probe found. */
-interface Subject {
+interface ProbeBatch {
   readonly holding: Holding;
   /** The batch: the prefix of the holding, or a part of it. */
   readonly prefix: string;
@@ -88,21 +88,21 @@ interface Subject {
   readonly excluded: ReadonlySet<string>;
   readonly answered: Set<string>;
   /** How the targets were reached: `on DEVICE` or `via HOST`. */
-  readonly ways: Set<string>;
+  readonly paths: Set<string>;
   failure?: string;
 }
 
-interface Round {
-  readonly parts: Needs;
+interface ProbeRound {
+  readonly parts: Dependencies;
   readonly pool: Pool;
-  readonly subjects: readonly Subject[];
+  readonly batches: readonly ProbeBatch[];
   readonly hosts: FormerHosts;
   readonly results: Results;
   readonly signal: AbortSignal;
 }
 
 /** Creates the task that probes addresses in hold-down. It does nothing if `holdDownProbe` is off. */
-export function probeHoldDowns(parts: Needs): Task {
+export function probeHoldDowns(parts: Dependencies): Task {
   const { shell, env, options } = parts;
   if (options.holdDownProbe === 'off') return {};
   const { writesRoutes } = routeModeOf(options);
@@ -118,20 +118,22 @@ export function probeHoldDowns(parts: Needs): Task {
     const due = running === undefined ? holdingsToProbe(shell.state, env.nowMs) : [];
     // Pools take turns, so that one whose addresses keep answering delays no other.
     const byPool = [...Map.groupBy(due, ({ pool }) => pool)].sort(
-      ([one], [other]) => (lastRoundMs.get(one) ?? never) - (lastRoundMs.get(other) ?? never),
+      ([one], [other]) => (lastRoundMs.get(one) ?? neverMs) - (lastRoundMs.get(other) ?? neverMs),
     );
     for (const [name, holdings] of byPool) {
       const pool = parts.pools.find((each) => each.name === name);
-      const subjects = pool === undefined ? [] : subjectsOf(parts, pool, holdings, results);
-      if (pool === undefined || subjects.length === 0) continue;
+      const batches = pool === undefined ? [] : chooseBatches(parts, pool, holdings, results);
+      if (pool === undefined || batches.length === 0) continue;
       lastRoundMs.set(name, env.nowMs);
-      running = run({ parts, pool, subjects, hosts, results, signal: stop.signal }).finally(() => {
-        running = undefined;
-      });
+      running = runRound({ parts, pool, batches, hosts, results, signal: stop.signal }).finally(
+        () => {
+          running = undefined;
+        },
+      );
       return;
     }
   };
-  const timer = every(Math.min(1_000, shell.state.tuning.heartbeatMs), check);
+  const timer = intervalTask(Math.min(1_000, shell.state.tuning.heartbeatMs), check);
   // React to reclaim records at once. A checkpoint that waited for the `forget` can drop them before the timer fires.
   const onRecords = (records: readonly SignedRecord[]): void => {
     const isHeir = records.some(
@@ -153,7 +155,7 @@ export function probeHoldDowns(parts: Needs): Task {
 }
 
 /** Drops the probe exemptions of addresses that are no longer excluded, or no longer in hold-down. */
-function pruneExemptions({ probeExempt, pools, shell }: Needs): void {
+function pruneExemptions({ probeExempt, pools, shell }: Dependencies): void {
   for (const [text, address] of probeExempt) {
     const isHeld = shell.state.register.value.estate.holdings.some(
       ({ use, prefix }) => use === 'resting' && contains(prefixOf(prefix), address),
@@ -163,176 +165,183 @@ function pruneExemptions({ probeExempt, pools, shell }: Needs): void {
 }
 
 /** Chooses the batches of the next round: the wanted ones, then the other new ones, then those probed longest ago. */
-function subjectsOf(
-  parts: Needs,
+function chooseBatches(
+  parts: Dependencies,
   pool: Pool,
   due: readonly Holding[],
   results: Results,
-): readonly Subject[] {
-  const subjects: Subject[] = [];
+): readonly ProbeBatch[] {
+  const chosen: ProbeBatch[] = [];
   const { shell, env } = parts;
   const versions = Pools.versions(env.replica.pools, pool);
-  const [withoutHosts] = withoutHostsHere(parts, [{ ...pool, exclude: [] }]);
-  const hosts = (withoutHosts?.exclude ?? []).map(prefixOf);
+  const [poolWithoutHosts] = withHostsExcluded(parts, [{ ...pool, exclude: [] }]);
+  const hosts = (poolWithoutHosts?.exclude ?? []).map(prefixOf);
   const exclusions = (pool.exclude ?? []).map(prefixOf);
   const wanted = prefixesToProbeFirst(shell.state, pool);
-  const batches = due.flatMap((holding) => {
+  const candidates = due.flatMap((holding) => {
     const whole = prefixOf(holding.prefix);
     // The hold-down of a block with durable addresses ends only as a whole.
     const all =
       holding.durableKeys === undefined ? batchesOf(pool, versions, hosts, whole) : [whole];
     return all.flatMap((prefix) => {
-      const probedAtMs = results.get(formatPrefix(prefix))?.atMs ?? never;
+      const probedAtMs = results.get(formatPrefix(prefix))?.atMs ?? neverMs;
       if (env.nowMs - probedAtMs < shell.state.tuning.heartbeatMs) return [];
       const rank = wanted.findIndex((each) => overlaps(each, prefix));
       return { holding, prefix, probedAtMs, rank: rank < 0 ? wanted.length : rank };
     });
   });
-  batches.sort((one, other) => one.probedAtMs - other.probedAtMs || one.rank - other.rank);
+  candidates.sort((one, other) => one.probedAtMs - other.probedAtMs || one.rank - other.rank);
   let total = 0;
-  for (const { holding, prefix } of batches) {
+  for (const { holding, prefix } of candidates) {
     const { addresses, isSample } = addressesToProbe(pool, versions, hosts, prefix);
     total += addresses.length;
-    if (total > batchSize && subjects.length > 0) break;
+    if (total > batchSize && chosen.length > 0) break;
     // Skip inherited durable addresses. Their devices keep running, and no container can get those addresses.
     const durable = new Set(bindingsOf(holding).map(addressOf));
     const targets = addresses
       .map((address) => targetOf(address, ''))
       .filter(({ text }) => !parts.probeExempt.has(text) && !durable.has(text));
-    const near = exclusions.filter((each) => overlaps(each, prefix));
+    const overlapping = exclusions.filter((each) => overlaps(each, prefix));
     const excluded = new Set(
       targets
-        .filter(({ address }) => near.some((each) => contains(each, address)))
+        .filter(({ address }) => overlapping.some((each) => contains(each, address)))
         .map(({ text }) => text),
     );
-    subjects.push({
+    chosen.push({
       holding,
       prefix: formatPrefix(prefix),
       targets,
       isSample,
       excluded,
       answered: new Set(),
-      ways: new Set(),
+      paths: new Set(),
     });
   }
-  return subjects;
+  return chosen;
 }
 
-async function run(round: Round): Promise<void> {
+async function runRound(round: ProbeRound): Promise<void> {
   const { shell, env, log } = round.parts;
   await probeAll(round).catch((error: Error) => {
-    for (const subject of round.subjects) subject.failure = error.message;
+    for (const batch of round.batches) batch.failure = error.message;
   });
   if (round.signal.aborted) return;
-  for (const subject of round.subjects) {
-    const { pool } = subject.holding;
-    const { prefix, answered, isSample } = subject;
+  for (const batch of round.batches) {
+    const { pool } = batch.holding;
+    const { prefix, answered, isSample } = batch;
     // If only a sample of the prefix was probed, treat any answer as a failed probe. The blocks outside the sample then
     // stay in hold-down too.
     if (isSample && answered.size > 0)
-      subject.failure ??= `${[...answered][0]} answered, and ${prefix} is too large to probe completely`;
-    const failed = subject.failure === undefined ? undefined : { failure: subject.failure };
-    const result = `the hold-down of ${prefix} ${resultText(subject)}`;
+      batch.failure ??= `${[...answered][0]} answered, and ${prefix} is too large to probe completely`;
+    const failed = batch.failure === undefined ? undefined : { failure: batch.failure };
+    const result = `the hold-down of ${prefix} ${resultText(batch)}`;
     if (round.results.get(prefix)?.text !== result) log.info({ pool }, result);
     round.results.set(prefix, { text: result, atMs: env.nowMs });
     shell.dispatch({ type: 'probed', pool, prefix, answered: [...answered], ...failed });
   }
 }
 
-function resultText({ targets, isSample, answered, ways, failure }: Subject): string {
+function resultText({ targets, isSample, answered, paths, failure }: ProbeBatch): string {
   if (failure !== undefined) return `continues, because the probe failed: ${failure}`;
   if (targets.length === 0) return 'ends: it has no address to probe';
-  if (ways.size === 0)
+  if (paths.size === 0)
     return 'ends without a probe: this host has no link or route of its own to it';
-  const what = `the probe ${isSample ? 'of its first blocks ' : ''}${[...ways].join(' and ')}`;
+  const probeText = `the probe ${isSample ? 'of its first blocks ' : ''}${[...paths].join(' and ')}`;
   const [first, ...more] = answered;
   if (first !== undefined)
-    return `continues: ${first}${more.length > 0 ? ` and ${more.length} more` : ''} answered ${what}`;
-  const limit = [...ways].every((way) => way.startsWith('via'))
+    return `continues: ${first}${more.length > 0 ? ` and ${more.length} more` : ''} answered ${probeText}`;
+  const caveat = [...paths].every((path) => path.startsWith('via'))
     ? '. This host has no address on that network, so the probe misses macvlan and ipvlan containers'
     : '';
-  return `ends: no address answered ${what}${limit}`;
+  return `ends: no address answered ${probeText}${caveat}`;
 }
 
-async function probeAll(round: Round): Promise<void> {
-  const { parts, pool, subjects } = round;
+async function probeAll(round: ProbeRound): Promise<void> {
+  const { parts, pool, batches } = round;
   const isRouted = routeModeOf(parts.options).routesToPeers && pool.routes !== 'none';
-  const near = await neighbourhood().catch((error: Error) => {
+  const localNetwork = await neighbourhood().catch((error: Error) => {
     // Ignore a failure of `ip` if the pool is neither routed nor on a local link, because it then needs no probe.
     const cidrs = Object.values(networkInterfaces()).flatMap((all = []) => all);
-    const isOnLink = cidrs.some(({ cidr }) => cidr !== null && isAround(cidr, subjects));
+    const isOnLink = cidrs.some(({ cidr }) => cidr !== null && sharesNetwork(cidr, batches));
     if (isRouted || isOnLink) throw error;
   });
-  if (near === undefined) return;
-  await probeLinks(round, near);
-  if (isRouted) await probeFormerHosts(round, near);
+  if (localNetwork === undefined) return;
+  await probeLinks(round, localNetwork);
+  if (isRouted) await probeFormerHosts(round, localNetwork);
 }
 
 /** True if this address of an interface, with its prefix length, is on one network with any target. */
-function isAround(cidr: string, subjects: readonly Subject[]): boolean {
+function sharesNetwork(cidr: string, batches: readonly ProbeBatch[]): boolean {
   const [text = '', length] = cidr.split('/');
   const address = parseAddress(text);
   if (!address.ok) return false;
   const network = enclosingPrefix(address.value, Number(length));
-  return subjects.some(({ targets }) => targets.some((each) => contains(network, each.address)));
+  return batches.some(({ targets }) => targets.some((each) => contains(network, each.address)));
 }
 
-async function probeLinks(round: Round, near: Neighbourhood): Promise<void> {
-  const links = linksOf([round.pool], near);
-  const withCarrier = new Set(Object.keys(networkInterfaces()).map((name) => name.split(':')[0]));
-  const all = round.subjects.flatMap(({ targets }) => targets);
-  const onLink = near.networks.flatMap(({ device, prefix }) => {
+async function probeLinks(round: ProbeRound, localNetwork: Neighbourhood): Promise<void> {
+  const links = linksOf([round.pool], localNetwork);
+  const devicesWithCarrier = new Set(
+    Object.keys(networkInterfaces()).map((name) => name.split(':')[0]),
+  );
+  const all = round.batches.flatMap(({ targets }) => targets);
+  const onLink = localNetwork.networks.flatMap(({ device, prefix }) => {
     // Skip the network's broadcast or anycast address, which the kernel routes to this host itself.
-    const own =
+    const broadcastValue =
       sizeNumber(prefix) > 2 && (prefix.family === 4 ? lastAddress(prefix) : prefix).value;
-    const targets = all.filter(({ address }) => contains(prefix, address) && address.value !== own);
-    if (withCarrier.has(device)) return targets.map((target) => ({ ...target, device }));
+    const targets = all.filter(
+      ({ address }) => contains(prefix, address) && address.value !== broadcastValue,
+    );
+    if (devicesWithCarrier.has(device)) return targets.map((target) => ({ ...target, device }));
     // Fail for a missing carrier only on a link that other machines share. A bridge for this host's own containers has
     // no carrier while it is empty.
     if (targets.length === 0 || !links.some((link) => link.device === device)) return [];
     throw new Error(`${device} has no carrier`);
   });
   const targets = await routedAsExpected(onLink);
-  const astray = new Map(
+  const misrouted = new Map(
     onLink.filter((each) => linkOf(links, each)).map((each) => [each.text, each.device]),
   );
-  for (const { text } of targets) astray.delete(text);
-  for (const subject of round.subjects) {
-    const text = subject.targets.find(
-      (each) => astray.has(each.text) && !subject.excluded.has(each.text),
+  for (const { text } of targets) misrouted.delete(text);
+  for (const batch of round.batches) {
+    const text = batch.targets.find(
+      (each) => misrouted.has(each.text) && !batch.excluded.has(each.text),
     )?.text;
     if (text !== undefined)
-      subject.failure = `${text} is on the network of ${astray.get(text)}, but \`ip route get ${text}\` shows another route`;
+      batch.failure = `${text} is on the network of ${misrouted.get(text)}, but \`ip route get ${text}\` shows another route`;
   }
-  record(round, targets, await probe(targets, links, round.signal));
+  recordAnswers(round, targets, await probe(targets, links, round.signal));
 }
 
-async function probeFormerHosts(round: Round, near: Neighbourhood): Promise<void> {
-  const { parts, pool, subjects, hosts } = round;
-  const ways = subjects.map((subject) => {
-    const { targets, prefix, holding } = subject;
+async function probeFormerHosts(round: ProbeRound, localNetwork: Neighbourhood): Promise<void> {
+  const { parts, pool, batches, hosts } = round;
+  const paths = batches.map((batch) => {
+    const { targets, prefix, holding } = batch;
     const former = [...(hosts[holding.prefix] ?? []), ...(hosts[holding.record] ?? [])];
-    if (former.length === 0 && subject.ways.size === 0 && targets.length > 0)
-      subject.failure ??= `the host of the former owner of ${prefix} is unknown, so it cannot be probed`;
-    const routes = former.flatMap((hostEntry) => routeTo(parts, hostEntry, prefix, near) ?? []);
+    if (former.length === 0 && batch.paths.size === 0 && targets.length > 0)
+      batch.failure ??= `the host of the former owner of ${prefix} is unknown, so it cannot be probed`;
+    const routes = former.flatMap(
+      (hostEntry) => routeTo(parts, hostEntry, prefix, localNetwork) ?? [],
+    );
     const wanted = { routes, unroutable: [] };
-    return { routes: onlyRouted(wanted, [pool], near.networks).routes, targets };
+    return { routes: onlyRouted(wanted, [pool], localNetwork.networks).routes, targets };
   });
   try {
-    for (let at = 0; ways.some(({ routes }) => at < routes.length); at++) {
-      const temporary = ways.flatMap(({ routes }) => routes[at] ?? []);
-      await parts.routes?.setTemporary(temporary);
-      await parts.tunnel?.awaitHosts(temporary, round.signal);
-      const targets = ways.flatMap(({ routes: { [at]: route }, targets: all }) =>
+    for (let at = 0; paths.some(({ routes }) => at < routes.length); at++) {
+      const temporaryRoutes = paths.flatMap(({ routes }) => routes[at] ?? []);
+      await parts.routes?.setTemporary(temporaryRoutes);
+      await parts.tunnel?.awaitHosts(temporaryRoutes, round.signal);
+      const targets = paths.flatMap(({ routes: { [at]: route }, targets: all }) =>
         route === undefined ? [] : all.map((target) => ({ ...target, via: route.via })),
       );
       const routed = new Set(await routedAsExpected(targets));
-      const astray = targets.find(
+      const misrouted = targets.find(
         (target) =>
-          !routed.has(target) && !subjects.some(({ excluded }) => excluded.has(target.text)),
+          !routed.has(target) && !batches.some(({ excluded }) => excluded.has(target.text)),
       );
-      if (astray !== undefined) throw new Error(`cannot route ${astray.text} via ${astray.via}`);
-      record(round, [...routed], await probe([...routed], [], round.signal));
+      if (misrouted !== undefined)
+        throw new Error(`cannot route ${misrouted.text} via ${misrouted.via}`);
+      recordAnswers(round, [...routed], await probe([...routed], [], round.signal));
     }
   } finally {
     await parts.routes?.setTemporary([]);
@@ -344,13 +353,13 @@ async function probeFormerHosts(round: Round, near: Neighbourhood): Promise<void
  * host's addresses is usable. Throws if the tunnel cannot carry the probe or its answer.
  */
 function routeTo(
-  { tunnel }: Needs,
+  { tunnel }: Dependencies,
   hostEntry: readonly string[],
   prefix: string,
-  near: Neighbourhood,
+  localNetwork: Neighbourhood,
 ): Route | undefined {
   if (tunnel === undefined) {
-    const via = hopOf(hostEntry, prefix, near);
+    const via = findNextHop(hostEntry, prefix, localNetwork);
     return via === undefined ? undefined : { prefix, via };
   }
   const family = tunnel.family();
@@ -363,26 +372,30 @@ function routeTo(
 }
 
 /** The first of a host's addresses that can be the next hop for this prefix. */
-function hopOf(
+function findNextHop(
   hostEntry: readonly string[],
   prefix: string,
-  near: Neighbourhood,
+  localNetwork: Neighbourhood,
 ): string | undefined {
   return hostEntry.find((text) => {
     const hop = parseAddress(text);
     if (!hop.ok || hop.value.family !== prefixOf(prefix).family) return false;
-    if (near.addresses.some(({ value }) => value === hop.value.value)) return false;
-    return near.networks.some((network) => contains(network.prefix, hop.value));
+    if (localNetwork.addresses.some(({ value }) => value === hop.value.value)) return false;
+    return localNetwork.networks.some((network) => contains(network.prefix, hop.value));
   });
 }
 
-function record(round: Round, probed: readonly ProbeTarget[], answered: readonly string[]): void {
+function recordAnswers(
+  round: ProbeRound,
+  probed: readonly ProbeTarget[],
+  answered: readonly string[],
+): void {
   const [reached, live] = [new Map(probed.map((each) => [each.text, each])), new Set(answered)];
-  for (const subject of round.subjects) {
-    for (const { text } of subject.targets) {
-      const way = reached.get(text);
-      if (way !== undefined) subject.ways.add(way.via ? `via ${way.via}` : `on ${way.device}`);
-      if (live.has(text)) subject.answered.add(text);
+  for (const batch of round.batches) {
+    for (const { text } of batch.targets) {
+      const path = reached.get(text);
+      if (path !== undefined) batch.paths.add(path.via ? `via ${path.via}` : `on ${path.device}`);
+      if (live.has(text)) batch.answered.add(text);
     }
   }
 }
@@ -390,8 +403,8 @@ function record(round: Round, probed: readonly ProbeTarget[], answered: readonly
 // This note lists the hosts on which containers of a block in hold-down may still run. The heir stores their addresses
 // when it first sees the block, because `forget` removes the routes to them and a checkpoint drops their announcements.
 
-const note = 'hosts of blocks in hold-down';
-const shape = z.record(z.string(), z.array(z.array(z.string())));
+const formerHostsNote = 'hosts of blocks in hold-down';
+const formerHostsSchema = z.record(z.string(), z.array(z.array(z.string())));
 /**
  * The most former owners of one block that the hold-down probe tries. A block has several if its heir was forgotten
  * during the hold-down.
@@ -405,34 +418,34 @@ const maxFormerOwners = 4;
 type FormerHosts = Readonly<Record<RecordId, readonly (readonly string[])[]>>;
 
 /** Returns a function that updates and returns the stored host addresses of the former owners of space in hold-down. */
-function trackFormerHosts({ state, shell, env, log, tunnel }: Needs): () => FormerHosts {
-  const stored = state.store.note(note);
-  let known: FormerHosts = shape.parse(JSON.parse((stored.ok && stored.value) || '{}'));
-  let searched = '';
+function trackFormerHosts({ state, shell, env, log, tunnel }: Dependencies): () => FormerHosts {
+  const stored = state.store.note(formerHostsNote);
+  let known: FormerHosts = formerHostsSchema.parse(JSON.parse((stored.ok && stored.value) || '{}'));
+  let lastInputs = '';
   return () => {
     const next: Record<RecordId, FormerHosts[RecordId]> = {};
     const { holdings } = shell.state.register.value.estate;
     const held = holdings.filter(({ use, promisedTo }) => use === 'resting' || promisedTo);
     // Search for former owners only if something has changed, because the search reads the whole replicated set.
     const inputs = `${env.replica.size} ${JSON.stringify(held)}`;
-    if (inputs === searched) return known;
-    searched = inputs;
+    if (inputs === lastInputs) return known;
+    lastInputs = inputs;
     let transfers: Transfers | undefined;
     for (const { prefix, record, use, promisedTo } of held) {
       // Also remember the host of a handover's target. If the target is forgotten, the VM's address enters hold-down,
       // and no record names the target as a former owner.
       const target = promisedTo && env.replica.members.get(promisedTo.member);
-      const targets = target ? [hostOf(target, tunnel)] : known[prefix];
+      const targets = target ? [memberHostEntry(target, tunnel)] : known[prefix];
       if (targets !== undefined) next[prefix] = targets;
       if (use !== 'resting') continue;
       if (known[record] === undefined) transfers ??= transfersIn(env.replica);
-      const hosts = known[record] ?? hostsOf(env.replica, transfers, record, tunnel);
+      const hosts = known[record] ?? formerOwnerHosts(env.replica, transfers, record, tunnel);
       if (hosts.length > 0) next[record] = hosts;
     }
     if (JSON.stringify(next) === JSON.stringify(known)) return known;
     known = next;
-    const written = state.store.putNotes({ [note]: JSON.stringify(next) });
-    if (!written.ok) log.warn({}, `cannot store the ${note}: ${written.error.message}`);
+    const written = state.store.putNotes({ [formerHostsNote]: JSON.stringify(next) });
+    if (!written.ok) log.warn({}, `cannot store the ${formerHostsNote}: ${written.error.message}`);
     return known;
   };
 }
@@ -454,26 +467,30 @@ function transfersIn(replica: Replica): Transfers {
  * Lists a member's host addresses, followed by its id and any tunnel key. The tunnel's last working endpoint comes first, because the
  * hold-down probe uses the first suitable address.
  */
-function hostOf(
+function memberHostEntry(
   { member, nodeAddresses: announced, tunnelKey }: MemberBody,
-  tunnel: Needs['tunnel'],
+  tunnel: Dependencies['tunnel'],
 ): readonly string[] {
-  const working = announced.filter((address) => address === tunnel?.endpointOf(member));
-  return [...new Set([...working, ...announced]), member, ...(tunnelKey ? [tunnelKey] : [])];
+  const workingAddresses = announced.filter((address) => address === tunnel?.endpointOf(member));
+  return [
+    ...new Set([...workingAddresses, ...announced]),
+    member,
+    ...(tunnelKey ? [tunnelKey] : []),
+  ];
 }
 
-function hostsOf(
+function formerOwnerHosts(
   replica: Replica,
   transfers: Transfers | undefined,
   record: RecordId,
-  tunnel: Needs['tunnel'],
+  tunnel: Dependencies['tunnel'],
 ): FormerHosts[RecordId] {
   const hosts: (readonly string[])[] = [];
   let entry = transfers?.get(record);
   while (entry !== undefined && hosts.length < maxFormerOwners) {
     const proof = entry.certificate && decodeProof(entry.certificate);
     const owner = proof?.ok ? replica.members.get(proof.value.owner) : undefined;
-    if (owner !== undefined) hosts.push(hostOf(owner, tunnel));
+    if (owner !== undefined) hosts.push(memberHostEntry(owner, tunnel));
     entry = transfers?.get(entry.body.predecessors[0] ?? '');
   }
   return hosts;

@@ -5,7 +5,7 @@ import { countSpans, type Span, spanOf, withoutSpans } from '@hedgerow/core/inte
 import type { Pool } from '@hedgerow/core/pool';
 
 /** Probing this many addresses takes 17 minutes. Of a prefix with more, only a sample is probed. */
-const maxComplete = 65_536;
+const maxFullProbeSize = 65_536;
 const sampleSize = 1_024;
 /** The most addresses in one round of the probe, which then takes 16 s for each link or host that it tries. */
 export const batchSize = 1_024;
@@ -28,12 +28,12 @@ export function addressesToProbe(
   prefix: Prefix,
 ): ProbeAddresses {
   const spans = spansToProbe(versions, hosts, prefix);
-  const book = bookPool({ ...pool, exclude: [] });
+  const selectionPool = bookPool({ ...pool, exclude: [] });
   const hasNoRole = (address: Address): boolean => {
-    const reason = reservedReason(book, blockOf(book, address), address);
+    const reason = reservedReason(selectionPool, blockOf(selectionPool, address), address);
     return reason === undefined || reason === 'outside-range';
   };
-  const isSample = countSpans(spans) > maxComplete;
+  const isSample = countSpans(spans) > maxFullProbeSize;
   const addresses = isSample ? sampleOf(spans) : spans.flatMap(addressesIn);
   return { addresses: addresses.filter(hasNoRole), isSample };
 }
@@ -49,7 +49,7 @@ export function batchesOf(
   prefix: Prefix,
 ): readonly Prefix[] {
   const count = countSpans(spansToProbe(versions, hosts, prefix));
-  if (count <= batchSize || count > maxComplete || prefix.length >= pool.blockLength)
+  if (count <= batchSize || count > maxFullProbeSize || prefix.length >= pool.blockLength)
     return [prefix];
   return (halves(prefix) ?? []).flatMap((half) => batchesOf(pool, versions, hosts, half));
 }

@@ -1,9 +1,9 @@
 /** Keeps the disk space reserved with which this node starts on a full disk. */
 import type { Parts } from '../runtime/parts.ts';
 import type { Task } from '../runtime/tasks.ts';
-import { every } from './schedule.ts';
+import { intervalTask } from './schedule.ts';
 
-const everyMs = 10_000;
+const intervalMs = 10_000;
 
 /** Creates the task. It reserves the space at the start, and again when the database has grown into it. */
 export function reserveDiskSpace({ state, log }: Pick<Parts, 'state' | 'log'>): Task {
@@ -11,7 +11,7 @@ export function reserveDiskSpace({ state, log }: Pick<Parts, 'state' | 'log'>): 
     const reserved = state.store.preallocate();
     if (!reserved.ok) log.debug({ problem: reserved.error.message }, 'cannot reserve disk space');
   };
-  const timer = every(everyMs, reserve);
+  const timer = intervalTask(intervalMs, reserve);
   return {
     start() {
       reserve();

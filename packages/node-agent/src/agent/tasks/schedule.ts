@@ -4,7 +4,7 @@ import { reportBug } from '../../support/bugs.ts';
 import type { Task } from '../runtime/tasks.ts';
 
 /** Runs `work` at an interval, which does not keep the process alive. Starting it while it runs has no effect. */
-export function every(intervalMs: number, work: () => void): Required<Task> {
+export function intervalTask(intervalMs: number, work: () => void): Required<Task> {
   let timer: NodeJS.Timeout | undefined;
   return {
     start() {
@@ -18,7 +18,7 @@ export function every(intervalMs: number, work: () => void): Required<Task> {
 }
 
 /** Skips each call that comes while an earlier one is running. */
-export function unlessRunning(work: () => Promise<void>): () => Promise<void> {
+export function skipIfRunning(work: () => Promise<void>): () => Promise<void> {
   let isRunning = false;
   return async () => {
     if (isRunning) return;
@@ -33,7 +33,7 @@ export function unlessRunning(work: () => Promise<void>): () => Promise<void> {
  * arrive during a run share the next run, whose flag is true if any of them passed true.
  * A run that rejects does not stop later ones.
  */
-export function inSequence(
+export function serializeRuns(
   work: (flag: boolean) => Promise<void>,
 ): (flag: boolean) => Promise<void> {
   let last = Promise.resolve();

@@ -13,7 +13,7 @@ export function replicateNames(
 ): Task {
   const { sharedNames, events, transport, log } = parts;
   const refresh = (): void => sharedNames.refresh();
-  let reported = Promise.resolve();
+  let reportQueue = Promise.resolve();
   return {
     start() {
       events.on('pools', refresh);
@@ -22,13 +22,13 @@ export function replicateNames(
         send: (to, frame) => transport.sendNameLog(to, frame),
         onChanges(changes) {
           // A listener that throws must not end the reports of later changes.
-          reported = reported
+          reportQueue = reportQueue
             .then(() => report(parts, changes))
             .catch((error: Error) =>
               log.error({ error: error.stack }, 'a listener of the event "durable" failed'),
             );
         },
-        onStatus: statusPublisher.soon,
+        onStatus: statusPublisher.publishSoon,
         fail(error) {
           log.error(
             { error: error.stack },

@@ -4,7 +4,7 @@ import { releaseKilledProbes } from '../../host/leaks/index.ts';
 import { noBootId, nodeFiles } from '../../rundir/index.ts';
 import type { Parts } from '../runtime/parts.ts';
 import type { Task } from '../runtime/tasks.ts';
-import { every, unlessRunning } from './schedule.ts';
+import { intervalTask, skipIfRunning } from './schedule.ts';
 
 const intervalMs = 5_000;
 
@@ -14,8 +14,8 @@ const intervalMs = 5_000;
 export function sweepProbes({ options, bootId }: Pick<Parts, 'options' | 'bootId'>): Task {
   const place = runPlace(options.runDir ?? defaultRunDir, bootId);
   if (place === undefined || bootId === noBootId) return {};
-  return every(
+  return intervalTask(
     intervalMs,
-    unlessRunning(() => releaseKilledProbes(nodeFiles, place)),
+    skipIfRunning(() => releaseKilledProbes(nodeFiles, place)),
   );
 }

@@ -13,7 +13,7 @@ import { statusOf } from '../status/reports.ts';
 /** Plugins learn of a change in what the agent waits for within this time. Milliseconds. */
 const publishDelayMs = 50;
 /** The delay after work that rarely changes the status, such as a guardian's vote. Milliseconds. */
-const laterMs = 1_000;
+const routineDelayMs = 1_000;
 /** Reporting takes at most this share of the time. If it is slow, it runs less often. */
 const maxTimeShare = 0.05;
 
@@ -34,21 +34,21 @@ export function createStatusPublisher(parts: Parts): Tasks['statusPublisher'] {
     timer = undefined;
     lateTimer = undefined;
     const startMs = performance.now();
-    const among = watched();
-    const status = statusOf(parts, among);
+    const changedMembers = watched();
+    const status = statusOf(parts, changedMembers);
     parts.runDirectory.setReadiness(readinessOf(parts, status));
     emit(status);
     const waiting = withKnownHosts(status.waiting, parts.env.replica.members);
-    parts.journal.logChanges({ ...status, waiting }, parts.env.nowMs, among);
+    parts.journal.logChanges({ ...status, waiting }, parts.env.nowMs, changedMembers);
     delayMs = Math.max(publishDelayMs, (performance.now() - startMs) / maxTimeShare);
   }
   return {
-    now: publish,
-    soon: () => {
+    publishNow: publish,
+    publishSoon: () => {
       if (!isStopped) timer ??= setTimeout(publish, delayMs);
     },
-    later: () => {
-      if (!isStopped) lateTimer ??= setTimeout(publish, Math.max(laterMs, delayMs));
+    publishLater: () => {
+      if (!isStopped) lateTimer ??= setTimeout(publish, Math.max(routineDelayMs, delayMs));
     },
     stop: () => {
       // The shell still gets inputs after this task stops. They must not overwrite the final report.
@@ -60,24 +60,24 @@ export function createStatusPublisher(parts: Parts): Tasks['statusPublisher'] {
 }
 
 /**
- * Returns a function that compares each status with the previous one, and emits the events `state`, `ready` and `full`.
+ * Returns a function that compares each status with the previous one, and emits the events `state`, `ready` and `fullPools`.
  */
 export function createStatusEvents(
   events: Pick<EventEmitter<AgentEvents>, 'emit'>,
 ): (status: Pick<Status, 'state' | 'pools' | 'waiting'>) => void {
   let last: Status['state'] | undefined;
-  const full = new Set<string>();
+  const fullPools = new Set<string>();
   return ({ state, pools, waiting }) => {
     const before = last;
     last = state;
     if (state !== before) events.emit('state', state, before);
     if (isAllocatingState(state) && !isAllocatingState(before)) events.emit('ready');
     for (const { name, free } of pools) {
-      const why = waiting.find(({ code, pool }) => code === 'space' && pool === name);
-      if (free.committed > 0 || why === undefined) full.delete(name);
-      else if (!full.has(name) && free.reserve === 0) {
-        full.add(name);
-        events.emit('full', name, why.message);
+      const spaceWait = waiting.find(({ code, pool }) => code === 'space' && pool === name);
+      if (free.committed > 0 || spaceWait === undefined) fullPools.delete(name);
+      else if (!fullPools.has(name) && free.reserve === 0) {
+        fullPools.add(name);
+        events.emit('full', name, spaceWait.message);
       }
     }
   };
@@ -102,11 +102,11 @@ function watchedMembers({ shell, env, events }: Parts): () => ReadonlySet<Member
     const { current } = env.replica.admissions.authorities;
     const isSame = before === current && stayConnectedTo !== undefined;
     before = stayConnectedTo && current;
-    const near = [peers, called, knocks, stayConnectedTo].flatMap((each) => [
+    const contacts = [peers, called, knocks, stayConnectedTo].flatMap((each) => [
       ...(each?.keys() ?? []),
     ]);
-    const watched = new Set([...due, ...near]);
-    due = new Set(near);
+    const watched = new Set([...due, ...contacts]);
+    due = new Set(contacts);
     return isSame ? watched : undefined;
   };
 }

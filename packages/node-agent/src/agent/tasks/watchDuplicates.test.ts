@@ -41,7 +41,7 @@ function nodeBeside(answers: Record<string, Answers>, removed = '') {
     shell: { state: { member: 'a', peers: members, tuning: { heartbeatMs: 60_000 } } },
     transport: { query, connected: () => names },
   } as unknown as Parts;
-  const statusPublisher = { now: vi.fn(), soon: vi.fn(), later: vi.fn() };
+  const statusPublisher = { publishNow: vi.fn(), publishSoon: vi.fn(), publishLater: vi.fn() };
   return { task: watchDuplicates(parts, { statusPublisher }), query, telling: statusPublisher };
 }
 
@@ -77,7 +77,7 @@ it.each<[string, Answers, Answers]>([
 it('asks no member of a healthy cluster, and a removed host without addresses only once', async () => {
   vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval'] });
   const { task, query, telling } = nodeBeside({ b: [held('db')], c: [] }, 'c');
-  const reported = new Promise((resolve) => telling.soon.mockImplementation(resolve));
+  const reported = new Promise((resolve) => telling.publishSoon.mockImplementation(resolve));
   task.start?.();
   await vi.advanceTimersByTimeAsync(10_000);
   await reported;

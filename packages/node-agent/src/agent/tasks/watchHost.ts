@@ -27,22 +27,22 @@ import {
 import { noBootId, openBlockCheck } from '../../rundir/index.ts';
 import { databasePath } from '../../store/index.ts';
 import { detach } from '../../support/bugs.ts';
-import { noteBlind } from '../runtime/findings.ts';
+import { recordCheckFailure } from '../runtime/findings.ts';
 import type { Parts } from '../runtime/parts.ts';
 import type { Tasks } from '../runtime/tasks.ts';
-import { sharedWithHosts } from '../status/duplicates.ts';
+import { hostConflictAlarms } from '../status/duplicates.ts';
 import { vmWarnings } from '../status/warnings.ts';
-import { every } from './schedule.ts';
+import { intervalTask } from './schedule.ts';
 
 /** The interval between scans. Networks, and agents of other clusters, can appear while this agent runs. */
 const scanIntervalMs = 60_000;
 
 /** Changes of members within this time are handled together. */
-const soonMs = 100;
+const debounceMs = 100;
 
-type Needs = Pick<
+type Dependencies = Pick<
   Parts,
-  | 'blind'
+  | 'failedChecks'
   | 'bootId'
   | 'env'
   | 'events'
@@ -72,28 +72,28 @@ interface Hooks {
  * Inspects the host at the start, when pools or networks change, and periodically. New announcements are compared with
  * the last result, because an inspection starts several programs and a large cluster's members change constantly.
  */
-export function watchHost(parts: Needs, hooks: Hooks): Tasks['host'] {
+export function watchHost(parts: Dependencies, hooks: Hooks): Tasks['host'] {
   const { reports } = parts;
   let isRunning = false;
   const presence = createPresence();
   let isScanning = false;
-  let ofHost: readonly Condition[] = [];
+  let hostWarnings: readonly Condition[] = [];
   let claims: readonly NamedClaim[] = [];
-  let soon: NodeJS.Timeout | undefined;
+  let debounceTimer: NodeJS.Timeout | undefined;
   const updateReports = (): void => {
-    soon = undefined;
+    debounceTimer = undefined;
     parts.poolFiles.write();
     const before = reports.duplicates;
-    reports.duplicates = sharedWithHosts(parts);
+    reports.duplicates = hostConflictAlarms(parts);
     if (before.length + reports.duplicates.length > 0) hooks.onDuplicates();
-    const ofVms = vmWarnings(parts.pools, claims);
-    warn(parts, [...lostState(parts), ...ofHost, ...ofVms]);
+    const vmNotices = vmWarnings(parts.pools, claims);
+    setWarnings(parts, [...lostStateWarnings(parts), ...hostWarnings, ...vmNotices]);
   };
   const scanNow = async (): Promise<void> => {
     presence.show(parts.pools);
     if (isScanning) return;
     isScanning = true;
-    ofHost = (await scanNetworks(parts)) ?? ofHost;
+    hostWarnings = (await scanNetworks(parts)) ?? hostWarnings;
     claims = (await parts.runDirectory.claims()).filter(({ pod = '' }) => isVmLauncher(pod));
     isScanning = false;
     hooks.onScan();
@@ -101,13 +101,15 @@ export function watchHost(parts: Needs, hooks: Hooks): Tasks['host'] {
   };
   // Batch the changes: many nodes can join at once, and a Byzantine member could announce itself constantly.
   const scheduleUpdate = (members: readonly MemberBody[]): void => {
-    if (mayKeepBack(parts, members)) soon ??= setTimeout(updateReports, soonMs).unref();
+    if (mayChangeWithheld(parts, members))
+      debounceTimer ??= setTimeout(updateReports, debounceMs).unref();
   };
-  const timer = every(scanIntervalMs, scanNow);
+  const timer = intervalTask(scanIntervalMs, scanNow);
   return {
     check: () => isRunning && scanNow(),
     start() {
-      if (parts.routes === undefined && parts.pools.length > 0) detach(removeLeft(parts, hooks));
+      if (parts.routes === undefined && parts.pools.length > 0)
+        detach(removeLeftoverRoutes(parts, hooks));
       detach(scanNow());
       isRunning = true;
       parts.events.on('pools', scanNow);
@@ -117,7 +119,7 @@ export function watchHost(parts: Needs, hooks: Hooks): Tasks['host'] {
     stop() {
       parts.events.off('pools', scanNow);
       parts.events.off('members', scheduleUpdate);
-      clearTimeout(soon);
+      clearTimeout(debounceTimer);
       isRunning = false;
       timer.stop();
       presence.stop();
@@ -130,19 +132,22 @@ export function watchHost(parts: Needs, hooks: Hooks): Tasks['host'] {
  * cluster does it only for an announced address inside a pool. An address that a host has dropped then becomes usable
  * at the next periodic scan.
  */
-function mayKeepBack({ shell, pools }: Needs, members: readonly MemberBody[]): boolean {
+function mayChangeWithheld(
+  { shell, pools }: Dependencies,
+  members: readonly MemberBody[],
+): boolean {
   if (!isLargeCluster(shell.state)) return true;
   return members.some((body) => pools.some((pool) => announcedInPool(pool, body).length > 0));
 }
 
 /** Warns if the database file was deleted. The open database keeps working, but the next start would find nothing. */
-function lostState({ options: { stateDir } }: Needs): readonly Condition[] {
+function lostStateWarnings({ options: { stateDir } }: Dependencies): readonly Condition[] {
   const path = databasePath(stateDir);
   if (existsSync(path)) return [];
   return [warning('state-removed', 'database', { path })];
 }
 
-async function removeLeft({ log }: Needs, { endRouting }: Hooks): Promise<void> {
+async function removeLeftoverRoutes({ log }: Dependencies, { endRouting }: Hooks): Promise<void> {
   try {
     const routes = await endRouting();
     if (routes > 0) log.info({ routes }, 'removed the routes that an earlier start had written');
@@ -152,18 +157,18 @@ async function removeLeft({ log }: Needs, { endRouting }: Hooks): Promise<void> 
 }
 
 /** Inspects this host's networks, and returns warnings of conflicts with the pools. Undefined if that fails. */
-async function scanNetworks(parts: Needs): Promise<readonly Condition[] | undefined> {
+async function scanNetworks(parts: Dependencies): Promise<readonly Condition[] | undefined> {
   if (parts.bootId === noBootId) return [];
   try {
-    const near = await neighbourhood(parts.findings.near.tunnel);
+    const localNetwork = await neighbourhood(parts.findings.localNetwork.tunnel);
     const routes = (await hostRoutes()).filter(
       (route) => !matchesOwnership(route, parts.pools, parts.env.replica),
     );
-    parts.findings.setNear(near);
-    noteBlind(parts, 'networks', undefined);
+    parts.findings.setLocalNetwork(localNetwork);
+    recordCheckFailure(parts, 'networks', undefined);
     const { pools } = parts;
     const isOpen = openBlockCheck(parts.options.runDir, parts.bootId);
-    const networks = withDriverBridges(near.networks, parts.options.stateDir).filter(
+    const networks = withDriverBridges(localNetwork.networks, parts.options.stateDir).filter(
       (network) =>
         !pools.some((pool) => isPodBridge(network, pool) || isBlockBridge(network, pool, isOpen)),
     );
@@ -171,17 +176,17 @@ async function scanNetworks(parts: Needs): Promise<readonly Condition[] | undefi
     const migrating = fences.flatMap(([pool, fence]) => (isInForce(fence) ? [pool] : []));
     const migrated = fences.flatMap(([pool, { state }]) => (state === 'ended' ? [pool] : []));
     return [
-      ...overlapWarnings(pools, { ...near, networks }, routes, migrating, migrated),
+      ...overlapWarnings(pools, { ...localNetwork, networks }, routes, migrating, migrated),
       ...(await orphanedRouteWarnings(pools)),
     ];
   } catch (error) {
-    if (parts.pools.length > 0) noteBlind(parts, 'networks', (error as Error).message);
+    if (parts.pools.length > 0) recordCheckFailure(parts, 'networks', (error as Error).message);
     return undefined;
   }
 }
 
 /** Replaces the warnings that `status` shows, and logs the new ones. */
-function warn({ reports, log }: Needs, found: readonly Condition[]): void {
+function setWarnings({ reports, log }: Dependencies, found: readonly Condition[]): void {
   const before = new Set(reports.hostWarnings.map(diagnosticKey));
   for (const each of found)
     if (!before.has(diagnosticKey(each))) log.warn({ code: each.code }, warningText(each));

@@ -15,12 +15,17 @@ import type { Pool } from '@hedgerow/core/pool';
 import { type AddressesSeen, addressesSeen, whereSeen } from '../../host/leaks/index.ts';
 import { nodeFiles } from '../../rundir/index.ts';
 import { eachInTurns } from '../../support/turns.ts';
-import { placeOf } from '../runtime/assemble.ts';
-import { type Held, heldInForce, noteBlind, storeHeld } from '../runtime/findings.ts';
+import { runLocation } from '../runtime/assemble.ts';
+import {
+  effectiveHeldAddresses,
+  type HeldAddress,
+  recordCheckFailure,
+  storeHeld,
+} from '../runtime/findings.ts';
 import type { Parts } from '../runtime/parts.ts';
-import { type PoolSources, withoutHostsHere } from '../runtime/poolsHere.ts';
+import { type PoolSources, withHostsExcluded } from '../runtime/poolsHere.ts';
 import type { Tasks } from '../runtime/tasks.ts';
-import { every, inSequence } from './schedule.ts';
+import { intervalTask, serializeRuns } from './schedule.ts';
 
 /** The interval between scans of the host while any address is held. */
 const scanIntervalMs = 3_000;
@@ -37,32 +42,36 @@ const [pauseFactor, maxReuseMs] = [4, 1_000];
 /** The most addresses to hold. Any process with its own network namespace can give itself any number of them. */
 const maxHeld = 1_024;
 
-type Needs = PoolSources & Pick<Parts, 'poolFiles' | 'state' | 'bootId' | 'blind' | 'log'>;
+type Dependencies = PoolSources &
+  Pick<Parts, 'poolFiles' | 'state' | 'bootId' | 'failedChecks' | 'log'>;
 
 /** The state of the task that tracks held addresses. */
-interface Watch {
+interface KernelWatchState {
   isRunning: boolean;
 }
 
 /** Creates the task that tracks held addresses. It begins with those that the previous start stored. */
-export function watchKernel(parts: Needs): Tasks['kernel'] {
-  const watch: Watch = { isRunning: false };
+export function watchKernel(parts: Dependencies): Tasks['kernel'] {
+  const watch: KernelWatchState = { isRunning: false };
   /** The held addresses that an operator released. The task ignores them for as long as they stay live. */
   let ignored: readonly string[] = [];
-  const reuse = reusing(addressesSeen);
-  const read: Read = async (isFresh) => {
-    const seen = await reuse(isFresh);
-    ignored = ignored.filter((each) => seen.addresses.some(({ text }) => text === each));
-    return { ...seen, addresses: seen.addresses.filter(({ text }) => !ignored.includes(text)) };
+  const cachedRead = withShortCache(addressesSeen);
+  const read: ReadAddresses = async (isFresh) => {
+    const observed = await cachedRead(isFresh);
+    ignored = ignored.filter((each) => observed.addresses.some(({ text }) => text === each));
+    return {
+      ...observed,
+      addresses: observed.addresses.filter(({ text }) => !ignored.includes(text)),
+    };
   };
-  const scan = inSequence(async (isFresh) => {
+  const scan = serializeRuns(async (isFresh) => {
     try {
       if (watch.isRunning && parts.pools.length > 0) await check(parts, watch, read, isFresh);
     } catch (error) {
-      noteBlind(parts, 'containers', String(error));
+      recordCheckFailure(parts, 'containers', String(error));
     }
   });
-  const timer = every(scanIntervalMs, () => parts.findings.held.length > 0 && scan(true));
+  const timer = intervalTask(scanIntervalMs, () => parts.findings.held.length > 0 && scan(true));
   return {
     check: (mayReuse = false) => scan(!mayReuse),
     release(text) {
@@ -81,36 +90,41 @@ export function watchKernel(parts: Needs): Tasks['kernel'] {
   };
 }
 
-type Read = (isFresh: boolean) => Promise<AddressesSeen>;
+type ReadAddresses = (isFresh: boolean) => Promise<AddressesSeen>;
 
-function reusing(read: () => Promise<AddressesSeen>): Read {
-  let seen: AddressesSeen | undefined;
-  let [readMs, usedMs, tookMs] = [0, 0, 0];
+function withShortCache(read: () => Promise<AddressesSeen>): ReadAddresses {
+  let observed: AddressesSeen | undefined;
+  let [lastReadMs, lastUsedMs, tookMs] = [0, 0, 0];
   return async (isFresh) => {
     const nowMs = performance.now();
-    const isBurst = nowMs - usedMs < pauseFactor * tookMs && nowMs - readMs < maxReuseMs;
-    if (seen === undefined || isFresh || !isBurst) {
-      seen = await read();
-      readMs = performance.now();
-      tookMs = readMs - nowMs;
+    const isBurst = nowMs - lastUsedMs < pauseFactor * tookMs && nowMs - lastReadMs < maxReuseMs;
+    if (observed === undefined || isFresh || !isBurst) {
+      observed = await read();
+      lastReadMs = performance.now();
+      tookMs = lastReadMs - nowMs;
     }
-    usedMs = performance.now();
-    return seen;
+    lastUsedMs = performance.now();
+    return observed;
   };
 }
 
-async function check(parts: Needs, watch: Watch, read: Read, isFresh: boolean): Promise<void> {
-  let seen = await read(isFresh);
-  const first = await unclaimed(parts, seen);
-  let held: readonly Held[] | undefined;
+async function check(
+  parts: Dependencies,
+  watch: KernelWatchState,
+  read: ReadAddresses,
+  isFresh: boolean,
+): Promise<void> {
+  let observed = await read(isFresh);
+  const first = await findUnclaimed(parts, observed);
+  let held: readonly HeldAddress[] | undefined;
   if (
     first.size !== parts.findings.held.length ||
     parts.findings.held.some(({ text }) => !first.has(text))
   ) {
     // Read the namespaces again after a pause. The task holds or releases an address only if both readings agree.
     await sleep(settleMs);
-    seen = await read(true);
-    const second = await unclaimed(parts, seen);
+    observed = await read(true);
+    const second = await findUnclaimed(parts, observed);
     const stillHeld = parts.findings.held.filter(({ text }) => first.has(text) || second.has(text));
     const known = new Set(stillHeld.map(({ text }) => text));
     held = [
@@ -120,8 +134,8 @@ async function check(parts: Needs, watch: Watch, read: Read, isFresh: boolean): 
   }
   if (!watch.isRunning) return;
   held ??= parts.findings.held;
-  noteBlind(parts, 'containers', seen.unseen);
-  noteBlind(
+  recordCheckFailure(parts, 'containers', observed.unseen);
+  recordCheckFailure(
     parts,
     'too-many',
     held.length > maxHeld ? `${held.length}, of which it holds ${maxHeld}` : undefined,
@@ -136,21 +150,23 @@ async function check(parts: Needs, watch: Watch, read: Read, isFresh: boolean): 
  * Replaces the held addresses, and tells plugins and the reducer before it stores them. Both also learn of any new
  * address of the host itself. Returns true if an address is newly held.
  */
-function publish(parts: Needs, held: readonly Held[]): boolean {
+function publish(parts: Dependencies, held: readonly HeldAddress[]): boolean {
   const { log } = parts;
   const before = parts.findings.held;
-  const [had, has] = [before, held].map((list) => new Set(list.map(({ text }) => text)));
-  const added = held.filter(({ text }) => !had?.has(text));
-  const released = before.filter(({ text }) => !has?.has(text));
+  const [oldAddresses, newAddresses] = [before, held].map(
+    (list) => new Set(list.map(({ text }) => text)),
+  );
+  const added = held.filter(({ text }) => !oldAddresses?.has(text));
+  const released = before.filter(({ text }) => !newAddresses?.has(text));
   parts.findings.setHeld(held);
   parts.poolFiles.write();
   if (added.length + released.length > 0) storeHeld(parts.state, log, parts.bootId, held);
-  for (const { pool, text, where } of heldInForce(parts.env, added))
+  for (const { pool, text, where } of effectiveHeldAddresses(parts.env, added))
     log.warn(
       { pool, address: text },
       `${text} is held: it is live in ${where} without an allocation`,
     );
-  for (const { pool, text } of heldInForce(parts.env, released))
+  for (const { pool, text } of effectiveHeldAddresses(parts.env, released))
     log.info({ pool, address: text }, `${text} is no longer held`);
   return added.length > 0;
 }
@@ -159,32 +175,33 @@ function publish(parts: Needs, held: readonly Held[]): boolean {
  * Returns the live addresses in this node's space that have no claim, keyed by address. If some network namespace could
  * not be inspected, the addresses that are already held count as live.
  */
-async function unclaimed(
-  parts: Needs,
+async function findUnclaimed(
+  parts: Dependencies,
   { addresses, unseen }: AddressesSeen,
-): Promise<ReadonlyMap<string, Held>> {
-  const found = new Map<string, Held>();
+): Promise<ReadonlyMap<string, HeldAddress>> {
+  const found = new Map<string, HeldAddress>();
   const { pools } = parts;
-  let withoutHosts: readonly Pool[] | undefined;
+  let poolsWithoutHosts: readonly Pool[] | undefined;
   const live = addresses.map((each) => ({ ...each, where: whereSeen(each) }));
   await eachInTurns([...(unseen === undefined ? [] : parts.findings.held), ...live], (each) => {
     const { address, text, where } = each;
     const at = pools.findIndex(({ prefix }) => contains(prefixOf(prefix), address));
     const pool = pools[at];
     if (pool === undefined || !needsHold(parts, pool, address)) return;
-    withoutHosts ??= withoutHostsHere(parts, pools);
+    poolsWithoutHosts ??= withHostsExcluded(parts, pools);
     // Do not hold gateways, hosts or excluded addresses, because they are never allocated. Do hold an address outside
     // the pool's ranges, because an operator may widen the ranges at any time.
-    const book = bookPool(withoutHosts[at] ?? pool);
+    const selectionPool = bookPool(poolsWithoutHosts[at] ?? pool);
     if (
-      (reservedReason(book, blockOf(book, address), address) ?? 'outside-range') === 'outside-range'
+      (reservedReason(selectionPool, blockOf(selectionPool, address), address) ??
+        'outside-range') === 'outside-range'
     )
       found.set(text, { pool: pool.name, address, text, where });
   });
   return found;
 }
 
-function needsHold(parts: Needs, pool: Pool, address: Address): boolean {
+function needsHold(parts: Dependencies, pool: Pool, address: Address): boolean {
   const block = blockOf(bookPool(pool), address);
   const holding = containing(parts.shell.state.register.value.estate.holdings, pool.name, block);
   // An address in a handover needs no hold, because its VM is meant to run on both nodes.
@@ -193,7 +210,7 @@ function needsHold(parts: Needs, pool: Pool, address: Address): boolean {
   // member on this machine left those claims, and they would not prevent a grant of the block.
   const { phase } = parts.shell.state.blocks.get(`${pool.name} ${formatPrefix(block)}`) ?? {};
   if (holding.use === 'reserve' && phase === 'lost') return true;
-  const place = placeOf(parts);
+  const place = runLocation(parts);
   const holder = holderAt(nodeFiles, place, { pool: pool.name, block, address });
   if (holder === undefined) return true;
   // Hold the address if the claim's record file is missing, because the next sweep releases such an allocation.

@@ -21,13 +21,18 @@ import {
 import { isAllocatable } from '../../host/machine/poolAddresses.ts';
 import { routeModeOf } from '../../host/network/index.ts';
 import { detach } from '../../support/bugs.ts';
-import { placeIn } from '../runtime/assemble.ts';
-import { type Foreign, isMigrating, noteBlind, storeForeign } from '../runtime/findings.ts';
+import { addressLocation } from '../runtime/assemble.ts';
+import {
+  type ForeignMachines,
+  isMigrating,
+  recordCheckFailure,
+  storeForeign,
+} from '../runtime/findings.ts';
 import type { Parts } from '../runtime/parts.ts';
-import { type PoolSources, withoutHostsHere } from '../runtime/poolsHere.ts';
+import { type PoolSources, withHostsExcluded } from '../runtime/poolsHere.ts';
 import type { Tasks } from '../runtime/tasks.ts';
 import { foreignWarnings } from '../status/warnings.ts';
-import { every, inSequence } from './schedule.ts';
+import { intervalTask, serializeRuns } from './schedule.ts';
 
 const scanIntervalMs = 1_000;
 /**
@@ -36,57 +41,69 @@ const scanIntervalMs = 1_000;
  */
 const maxDelayMs = 1_000;
 
-type Needs = PoolSources &
+type Dependencies = PoolSources &
   Pick<
     Parts,
-    'poolFiles' | 'runDirectory' | 'routes' | 'state' | 'register' | 'events' | 'blind' | 'log'
+    | 'poolFiles'
+    | 'runDirectory'
+    | 'routes'
+    | 'state'
+    | 'register'
+    | 'events'
+    | 'failedChecks'
+    | 'log'
   >;
 
 /** The other tasks that `watchLan` calls. */
-interface Callees {
+interface TaskDependencies {
   readonly kernel: Pick<Tasks['kernel'], 'check'>;
-  readonly telling: Pick<Tasks['statusPublisher'], 'soon'>;
+  readonly telling: Pick<Tasks['statusPublisher'], 'publishSoon'>;
 }
 
 /**
  * Creates the task that looks for foreign machines. It starts before the reducer, so that it checks the first block.
  */
-export function watchLan(parts: Needs, { kernel, telling }: Callees): Tasks['lan'] {
+export function watchLan(parts: Dependencies, { kernel, telling }: TaskDependencies): Tasks['lan'] {
   const { findings } = parts;
-  let links = linksOf(parts.pools, findings.near);
+  let links = linksOf(parts.pools, findings.localNetwork);
   let isStopped = false;
   const onFindings = ({ machines, proxies }: Findings): void => {
     if (isStopped) return;
     const before = findings.foreign;
-    const reports = machines.map((machine) => reportOf(parts, machine));
+    const reports = machines.map((machine) => foreignStatus(parts, machine));
     findings.setForeign({ machines, reports, warnings: foreignWarnings(reports, proxies) });
     publish(parts, before, findings.foreign, proxies);
-    if (!isDeepStrictEqual(findings.foreign, before)) telling.soon();
+    if (!isDeepStrictEqual(findings.foreign, before)) telling.publishSoon();
   };
-  const survey = surveyOf(parts, findings.foreign.machines, () => links, onFindings);
-  const scan = inSequence(async (isFull) => {
+  const survey = createLanSurvey(parts, findings.foreign.machines, () => links, onFindings);
+  const scan = serializeRuns(async (isFull) => {
     if (!isStopped)
-      noteBlind(parts, 'neighbours', await survey.scan(isFull).then(() => undefined, String));
+      recordCheckFailure(
+        parts,
+        'neighbours',
+        await survey.scan(isFull).then(() => undefined, String),
+      );
   });
-  const timer = every(scanIntervalMs, () => scan(false));
+  const timer = intervalTask(scanIntervalMs, () => scan(false));
   const isNeeded = (): boolean =>
     !isStopped &&
     links.length + findings.foreign.machines.length + findings.foreign.warnings.length > 0;
   const refresh = (): void => {
-    links = linksOf(parts.pools, parts.findings.near);
+    links = linksOf(parts.pools, parts.findings.localNetwork);
     if (isNeeded()) return timer.start();
     timer.stop();
-    parts.blind.delete('neighbours');
+    parts.failedChecks.delete('neighbours');
   };
   return {
     refresh,
     forget: (text) => survey.forget(text),
     openAfterScans({ type, pool, prefix }, open) {
-      const waits = type === 'publishBlock' && links.some((link) => link.pool === pool);
-      if (waits && parts.options.probeAddresses === 'on') survey.probe(pool, prefixOf(prefix));
+      const needsLanScan = type === 'publishBlock' && links.some((link) => link.pool === pool);
+      if (needsLanScan && parts.options.probeAddresses === 'on')
+        survey.probe(pool, prefixOf(prefix));
       const scans = Promise.all([
         kernel.check(true),
-        waits && inTime(parts, scan(true)),
+        needsLanScan && awaitWithTimeout(parts, scan(true)),
         // Export the route first. Otherwise a crash could leave containers starting in a block that is never announced.
         routeModeOf(parts.options).exportsBlocks && parts.routes?.settled(),
       ]);
@@ -106,14 +123,18 @@ export function watchLan(parts: Needs, { kernel, telling }: Callees): Tasks['lan
 }
 
 /** Waits for `scan`, but at most `maxDelayMs`. After a timeout, the status reports that the check was skipped. */
-async function inTime(parts: Needs, scan: Promise<void>): Promise<void> {
-  const isLate = await Promise.race([scan, sleep(maxDelayMs, true, { ref: false })]);
-  if (isLate)
-    noteBlind(parts, 'neighbours', `a block opened after ${maxDelayMs} ms without the result`);
+async function awaitWithTimeout(parts: Dependencies, scan: Promise<void>): Promise<void> {
+  const isTimedOut = await Promise.race([scan, sleep(maxDelayMs, true, { ref: false })]);
+  if (isTimedOut)
+    recordCheckFailure(
+      parts,
+      'neighbours',
+      `a block opened after ${maxDelayMs} ms without the result`,
+    );
 }
 
-function surveyOf(
-  parts: Needs,
+function createLanSurvey(
+  parts: Dependencies,
   remembered: readonly Machine[],
   links: () => readonly Link[],
   onFindings: (findings: Findings) => void,
@@ -125,7 +146,7 @@ function surveyOf(
     {
       kernel: hostKernel,
       links,
-      standings: () => standings(parts),
+      standings: () => createAddressClassifier(parts),
       async macsOf(pool, address) {
         const holder = holderOf(parts, pool, address);
         return holder && macsOf(formatAddress(address), holder);
@@ -139,7 +160,9 @@ function surveyOf(
   );
 }
 
-function standings(parts: Needs): (pool: string, address: Address) => Standing {
+function createAddressClassifier(
+  parts: Dependencies,
+): (pool: string, address: Address) => Standing {
   const { holdings } = parts.shell.state.register.value.estate;
   // Skip space in hold-down. A forgotten member's container may answer there, which the hold-down probe reports.
   const owned = holdings
@@ -148,7 +171,7 @@ function standings(parts: Needs): (pool: string, address: Address) => Standing {
   let pools: readonly Pool[] | undefined;
   return (name, address) => {
     if (!owned.some((prefix) => contains(prefix, address))) return 'other';
-    pools ??= withoutHostsHere(parts, parts.pools);
+    pools ??= withHostsExcluded(parts, parts.pools);
     const pool = pools.find((each) => each.name === name);
     if (
       pool === undefined ||
@@ -156,19 +179,24 @@ function standings(parts: Needs): (pool: string, address: Address) => Standing {
       isMigrating(parts.env, name, address)
     )
       return 'other';
-    return parts.runDirectory.isAllocated(placeIn(pool, address)) ? 'allocated' : 'free';
+    return parts.runDirectory.isAllocated(addressLocation(pool, address)) ? 'allocated' : 'free';
   };
 }
 
-function holderOf(parts: Needs, name: string, address: Address): AddressHolder | undefined {
+function holderOf(parts: Dependencies, name: string, address: Address): AddressHolder | undefined {
   const pool = parts.pools.find((each) => each.name === name);
-  return pool && parts.runDirectory.holder(placeIn(pool, address));
+  return pool && parts.runDirectory.holder(addressLocation(pool, address));
 }
 
 /** Reports a change of the foreign machines: first to plugins, then to the database and the log. */
-function publish(parts: Needs, before: Foreign, now: Foreign, proxies: Findings['proxies']): void {
+function publish(
+  parts: Dependencies,
+  before: ForeignMachines,
+  current: ForeignMachines,
+  proxies: Findings['proxies'],
+): void {
   const { log } = parts;
-  const { machines, reports } = now;
+  const { machines, reports } = current;
   if (!isDeepStrictEqual(machines, before.machines)) {
     parts.poolFiles.write();
     storeForeign(parts.state, log, machines);
@@ -183,7 +211,7 @@ function publish(parts: Needs, before: Foreign, now: Foreign, proxies: Findings[
     log.info({ address }, 'the address is no longer withheld for another machine');
 }
 
-function reportOf(parts: Needs, machine: Machine): ForeignStatus {
+function foreignStatus(parts: Dependencies, machine: Machine): ForeignStatus {
   const { text, address, pool, mac, device, seenAtMs } = machine;
   const holder = holderOf(parts, pool, address);
   return {

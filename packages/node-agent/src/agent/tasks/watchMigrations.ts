@@ -6,15 +6,15 @@ import {
   holdOrphans,
   holdRemainingOrphans,
   isImporting,
-  oldRangeOf,
+  oldAllocatorRange,
   tickMs,
 } from '../operations/strays.ts';
-import { effectiveCooldownMs, placeOf } from '../runtime/assemble.ts';
+import { effectiveCooldownMs, runLocation } from '../runtime/assemble.ts';
 import type { Parts } from '../runtime/parts.ts';
 import type { Tasks } from '../runtime/tasks.ts';
-import { every, unlessRunning } from './schedule.ts';
+import { intervalTask, skipIfRunning } from './schedule.ts';
 
-type Needs = Pick<
+type Dependencies = Pick<
   Parts,
   'bootId' | 'env' | 'options' | 'pools' | 'reports' | 'runDirectory' | 'shell'
 >;
@@ -30,23 +30,23 @@ const scanIntervalMs = 5_000;
  * has ended. The task releases nothing while the agent is blind. Nor does it while the import is unfinished, because
  * the old allocator may still list the addresses.
  */
-export function watchHeld(parts: Needs): Tasks['migrationHolds'] {
+export function watchHeldAddresses(parts: Dependencies): Tasks['migrationHolds'] {
   let absentSinceMs = new Map<string, number>();
   async function check(): Promise<void> {
-    const holding = parts.pools.filter(({ name }) => heldIn(parts, name).length > 0);
-    const seen = holding.length === 0 ? undefined : await addressesHere();
-    parts.reports.migrationProblem = seen?.ok === false ? seen.error.message : undefined;
+    const poolsWithHolds = parts.pools.filter(({ name }) => heldPrefixes(parts, name).length > 0);
+    const observed = poolsWithHolds.length === 0 ? undefined : await addressesHere();
+    parts.reports.migrationProblem = observed?.ok === false ? observed.error.message : undefined;
     const [before, nowMs] = [absentSinceMs, parts.env.nowMs];
     absentSinceMs = new Map();
-    if (seen?.ok !== true) return;
-    const live = new Set([...seen.value.keys(), ...addressesOfHost()]);
-    for (const pool of holding) {
-      const all = heldIn(parts, pool.name);
-      const hidden = await inSandboxes(placeOf(parts), all.map(formatAddress));
+    if (observed?.ok !== true) return;
+    const live = new Set([...observed.value.keys(), ...addressesOfHost()]);
+    for (const pool of poolsWithHolds) {
+      const all = heldPrefixes(parts, pool.name);
+      const sandboxAddresses = await inSandboxes(runLocation(parts), all.map(formatAddress));
       if (isImporting(parts, pool.name)) continue;
       const held = all.filter((address) => {
         const text = formatAddress(address);
-        if (live.has(text) || hidden.has(text)) return false;
+        if (live.has(text) || sandboxAddresses.has(text)) return false;
         const sinceMs = before.get(text);
         absentSinceMs.set(text, sinceMs ?? nowMs);
         return sinceMs !== undefined && nowMs - sinceMs >= effectiveCooldownMs(parts.options, pool);
@@ -57,10 +57,10 @@ export function watchHeld(parts: Needs): Tasks['migrationHolds'] {
   }
   // Release nothing if leak collection is off, because containers that this agent cannot see may then be running.
   if (parts.options.leakCollection === 'off') return {};
-  return every(scanIntervalMs, unlessRunning(check));
+  return intervalTask(scanIntervalMs, skipIfRunning(check));
 }
 
-function heldIn({ shell: { state } }: Needs, pool: string): readonly Prefix[] {
+function heldPrefixes({ shell: { state } }: Dependencies, pool: string): readonly Prefix[] {
   return state.fences?.get(pool)?.held.get(state.member) ?? [];
 }
 
@@ -68,14 +68,14 @@ function heldIn({ shell: { state } }: Needs, pool: string): readonly Prefix[] {
  * Creates the task that looks for orphaned addresses. It scans periodically after `hedgerow import` has finished on
  * this node, and once more when the migration ends.
  */
-export function watchOrphans(parts: Needs): Tasks['orphans'] {
+export function watchOrphans(parts: Dependencies): Tasks['orphans'] {
   const watched = new Map<string, readonly Prefix[]>();
   let lastScanMs = performance.now();
   async function check(): Promise<void> {
     const isDue = performance.now() - lastScanMs >= scanIntervalMs;
     if (isDue) lastScanMs = performance.now();
     for (const [pool, fence] of [...(parts.shell.state.fences ?? [])]) {
-      const range = oldRangeOf(parts, pool);
+      const range = oldAllocatorRange(parts, pool);
       if (range.length > 0) watched.set(pool, range);
       if (fence.state !== 'ended') {
         if (isDue) await holdOrphans(parts, pool);
@@ -88,7 +88,7 @@ export function watchOrphans(parts: Needs): Tasks['orphans'] {
     const fences = [...(parts.shell.state.fences?.values() ?? [])];
     if (watched.size === 0 && fences.every(({ state }) => state !== 'open')) timer.stop();
   }
-  const timer = every(tickMs, unlessRunning(check));
+  const timer = intervalTask(tickMs, skipIfRunning(check));
   let isRunning = false;
   return {
     changed: () => void (isRunning && timer.start()),

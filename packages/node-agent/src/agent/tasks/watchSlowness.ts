@@ -4,15 +4,15 @@ import { sampleLoopDelay } from '../../support/loopDelay.ts';
 import type { Parts } from '../runtime/parts.ts';
 import type { Task } from '../runtime/tasks.ts';
 import { slowWarnings } from '../status/slowness.ts';
-import { every } from './schedule.ts';
+import { intervalTask } from './schedule.ts';
 
-const everyMs = 10_000;
+const intervalMs = 10_000;
 
 /** Creates the task. The transport's timeouts stretch only while it runs. */
 export function watchSlowness({ options, log }: Pick<Parts, 'options' | 'log'>): Task {
   let stopSampling: (() => void) | undefined;
   let cause: string | undefined;
-  const timer = every(everyMs, () => {
+  const timer = intervalTask(intervalMs, () => {
     const [slow] = slowWarnings(options.stateDir);
     if (slow?.cause === cause) return;
     cause = slow?.cause;

@@ -90,9 +90,9 @@ async function requestAdmission(
   { ifNeeded, isBrief, ...attempts }: Admission,
 ): Promise<Result<Born>> {
   const { config, io } = context;
-  const { joinAnew, joinCluster } = await import('../../agent/index.ts');
+  const { joinAsNewMember, joinCluster } = await import('../../agent/index.ts');
   const { checkBeforeJoin } = await import('../earlierCluster.ts');
-  const joins = ifNeeded ? joinAnew : joinCluster;
+  const joins = ifNeeded ? joinAsNewMember : joinCluster;
   return untilJoined({
     ...attempts,
     join: async (token) => {
@@ -153,8 +153,12 @@ export async function memberHere({ config }: Caller): Promise<Result<Born | unde
     const isRevoked = status.value.alarms.some(({ code }) => code === 'revoked');
     return isRevoked ? refuse('revoked', revokedText) : status;
   }
-  const { memberIn } = await import('../../agent/index.ts');
-  const there = memberIn({ stateDir: config.state, runDir: config.run, ends: ['left'] });
+  const { findStoredMember } = await import('../../agent/index.ts');
+  const there = findStoredMember({
+    stateDir: config.state,
+    runDir: config.run,
+    replaceableEnds: ['left'],
+  });
   return there.ok && there.value?.end === 'revoked' ? refuse('revoked', revokedText) : there;
 }
 
@@ -226,9 +230,13 @@ export const rejoin: CommandSpec = {
       const other = await useAsMember(context, status.value.network, token);
       return other ?? reportRunningMember(context, status.value);
     }
-    const { joinAnew, memberIn } = await import('../../agent/index.ts');
+    const { joinAsNewMember, findStoredMember } = await import('../../agent/index.ts');
     const { state: stateDir, run: runDir } = config;
-    const there = memberIn({ stateDir, runDir, ends: ['left', 'forgotten', 'damaged'] });
+    const there = findStoredMember({
+      stateDir,
+      runDir,
+      replaceableEnds: ['left', 'forgotten', 'damaged'],
+    });
     if (!there.ok) return there;
     if (there.value?.end === 'revoked') return refuse('revoked', revokedText);
     if (there.value !== undefined) {
@@ -243,7 +251,7 @@ export const rejoin: CommandSpec = {
       isFile: tokenFile !== undefined,
       join: async (text) => {
         const clear = checkBeforeJoin(context, text);
-        return clear.ok ? joinAnew({ stateDir, token: text }) : clear;
+        return clear.ok ? joinAsNewMember({ stateDir, token: text }) : clear;
       },
       onFirstRetry: (why) => io.err(`Cannot join yet, retrying for ${wait}: ${inFlags(why)}`),
       waitMs: waitMs.value,

@@ -68,8 +68,8 @@ async function sourceOf({ config }: CommandContext): Promise<Result<Source>> {
       close: () => undefined,
     });
   }
-  const { openLoss } = await import('../../agent/index.ts');
-  const opened = openLoss({ stateDir: config.state, runDir: config.run });
+  const { openLossHandler } = await import('../../agent/index.ts');
+  const opened = openLossHandler({ stateDir: config.state, runDir: config.run });
   if (!opened.ok) return opened;
   const { loss, close } = opened.value;
   return ok({ report: async () => ok(await loss.report()), accept: loss.accept, close });

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { Memory } from '../../agent/forgetting/policy.ts';
+import type { ForgetHistory } from '../../agent/forgetting/policy.ts';
 import type { PeerStatus } from '../../contract/status.ts';
 import type { NodeFacts } from '../kubernetes/index.ts';
 import { type Decision, decide, type NodeObservation } from './decide.ts';
@@ -12,7 +12,7 @@ const here: NodeFacts = {
   isOut: false,
   isLeaving: false,
 };
-const nothing: Memory = { gone: {}, forgotten: {} };
+const nothing: ForgetHistory = { gone: {}, forgotten: {} };
 
 function peer(name: string, more: Partial<PeerStatus> = {}): PeerStatus {
   return { member: `12D3KooW-id-of-${name}`, name, connected: false, lastHeardMs: null, ...more };
@@ -24,9 +24,9 @@ function controller(...members: readonly PeerStatus[]) {
   const nodes = new Map<string, NodeFacts>();
   for (const name of ['me', ...peers.map((each) => each.name)]) nodes.set(name, here);
   let memory = nothing;
-  const look = (passedMs: number, more: Partial<NodeObservation> = {}): Decision => {
+  const look = (elapsedMs: number, more: Partial<NodeObservation> = {}): Decision => {
     const status = { name: 'me', peers };
-    const decision = decide(memory, { nodes, status, passedMs, afterMs: day, ...more });
+    const decision = decide(memory, { nodes, status, elapsedMs, forgetAfterMs: day, ...more });
     memory = decision.memory;
     return decision;
   };

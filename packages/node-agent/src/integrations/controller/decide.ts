@@ -5,9 +5,9 @@
 import type { MemberId } from '@hedgerow/core/crypto';
 import {
   dueToForget,
-  type Memory,
+  type ForgetHistory,
   type Observation,
-  uniquelyNamed,
+  uniquelyNamedPeers,
   wasTracked,
 } from '../../agent/forgetting/policy.ts';
 import type { PeerStatus } from '../../contract/status.ts';
@@ -28,7 +28,7 @@ export interface Decision extends ReturnType<typeof dueToForget> {
 }
 
 /** Decides which members to forget and which must leave. Chooses none if the agent's own Node is missing. */
-export function decide(memory: Memory, observation: NodeObservation): Decision {
+export function decide(memory: ForgetHistory, observation: NodeObservation): Decision {
   const { nodes, deleted } = observation;
   // A replaced member gets a name of its own, because the policy skips members that share one.
   const distinct = observation.status.peers.map((peer) =>
@@ -44,12 +44,12 @@ export function decide(memory: Memory, observation: NodeObservation): Decision {
     if (node !== undefined) return node.isOut ? 'off' : 'present';
     return deleted?.has(member) || wasTracked(memory, member) ? 'absent' : 'untracked';
   });
-  const { peers, shared } = uniquelyNamed(status);
+  const { peers, duplicateNames } = uniquelyNamedPeers(status);
   const isLeaving = (name: string): boolean => nodes.get(name)?.isLeaving === true;
   return {
     ...verdict,
     // Include members that are `apart`, because sending the order opens an on-demand connection to them.
     leave: peers.filter(({ name, connected, apart }) => (connected || apart) && isLeaving(name)),
-    leavesHere: !shared.has(status.name) && isLeaving(status.name),
+    leavesHere: !duplicateNames.has(status.name) && isLeaving(status.name),
   };
 }

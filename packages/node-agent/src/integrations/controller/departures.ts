@@ -5,7 +5,7 @@
 import { ok, type Result, refuse } from '@hedgerow/core';
 import type { MemberId } from '@hedgerow/core/crypto';
 import type { Order } from '@hedgerow/core/entries';
-import type { Memory } from '../../agent/forgetting/policy.ts';
+import type { ForgetHistory } from '../../agent/forgetting/policy.ts';
 import type { Log } from '../../agent/index.ts';
 import { callAgent, type Encoded } from '../../api/index.ts';
 import type { PeerStatus, Status } from '../../contract/status.ts';
@@ -15,9 +15,9 @@ import { createProblemLogger } from './sayOnce.ts';
 /** Where the timers are kept. Codes: those of the client. */
 export interface MemoryStore {
   /** Returns the stored state, or undefined while another process is in charge of it. */
-  read(): Promise<Result<Memory | undefined>>;
+  read(): Promise<Result<ForgetHistory | undefined>>;
   /** Replaces the state that `read` returned. False if another process wrote it first. */
-  hold(memory: Memory): Promise<Result<boolean>>;
+  hold(memory: ForgetHistory): Promise<Result<boolean>>;
 }
 
 /** What the departures need. */
@@ -55,7 +55,7 @@ export function createDepartures(
   seen: () => Pick<NodeObservation, 'nodes' | 'deleted'> | undefined,
   onOrder?: () => void,
 ): () => Promise<Result<Status | undefined>> {
-  const { runDir, afterMs, checkIntervalMs, signal, log } = options;
+  const { runDir, afterMs: forgetAfterMs, checkIntervalMs, signal, log } = options;
   const [logProblems, logRefusedLeave] = [createProblemLogger(log), createProblemLogger(log)];
   const orderedMs = new Map<MemberId, number>();
   let lastMs: number | undefined;
@@ -72,7 +72,12 @@ export function createDepartures(
     const known = seen();
     if (known === undefined) return refuse('not-ready', noNodes);
     if (memory.value === undefined) return ok(undefined);
-    const decided = decide(memory.value, { ...known, status: status.value, passedMs, afterMs });
+    const decided = decide(memory.value, {
+      ...known,
+      status: status.value,
+      elapsedMs: passedMs,
+      forgetAfterMs,
+    });
     const held = await store.hold(decided.memory);
     if (!held.ok || !held.value) return held.ok ? ok(undefined) : held;
     logProblems(decided.problems);

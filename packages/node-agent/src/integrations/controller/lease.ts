@@ -3,7 +3,7 @@
  * object, so only the leader writes it.
  */
 import { ok } from '@hedgerow/core';
-import type { Memory } from '../../agent/forgetting/policy.ts';
+import type { ForgetHistory } from '../../agent/forgetting/policy.ts';
 import type { KubernetesClient } from '../kubernetes/index.ts';
 import type { MemoryStore } from './departures.ts';
 
@@ -84,7 +84,7 @@ export function openLease(
  * Parses the stored state. It reads as empty if it is malformed, or was written into another object than `uid`, as before a restore.
  * Tracking of all Nodes then starts again.
  */
-export function memoryIn(text: string | undefined, uid: string | undefined): Memory {
+export function memoryIn(text: string | undefined, uid: string | undefined): ForgetHistory {
   try {
     const { gone, forgotten, home = uid } = JSON.parse(text ?? '') as Record<string, unknown>;
     if (home !== uid) return { gone: {}, forgotten: {} };

@@ -2,7 +2,7 @@
 import { checkOptions, type OptionKinds, ok, type Result, refuse } from '@hedgerow/core';
 import { formatPrefix, parsePrefix, prefixOf } from '@hedgerow/core/address';
 import type { Piece } from '@hedgerow/core/internal/offline';
-import { checkExactly } from '../../agent/operations/guard.ts';
+import { checkStrictOptions } from '../../agent/operations/guard.ts';
 import type { IpamErrorCode, IpamResult } from '../../contract/ipam.ts';
 import type { AddressRange, RangeAllocation, RangeScope, Ranges } from '../../contract/ranges.ts';
 import { withKeyAdvice, withPublicCode } from '../errors.ts';
@@ -80,7 +80,7 @@ function call<Options extends object, T>(
 ): IpamResult<T> {
   const open = checkOpen(peer);
   if (!open.ok) return withPublicCode(open);
-  const checked = checkExactly(options, kinds);
+  const checked = checkStrictOptions(options, kinds);
   return withPublicCode(checked.ok ? method() : checked);
 }
 

@@ -1,6 +1,6 @@
 /** Opens a peer that has address ranges of its own. docs/explanation/protocol/ranges.md says why they stay its own. */
 import { ok, type Result } from '@hedgerow/core';
-import { forRanges, rangesOf } from '../../agent/runtime/ownRanges.ts';
+import { rangesOf, withRangesMarker } from '../../agent/runtime/ownRanges.ts';
 import type { AgentOptions } from '../../contract/agent.ts';
 import type { IpamResult } from '../../contract/ipam.ts';
 import type { Ranges, RangesOptions } from '../../contract/ranges.ts';
@@ -48,7 +48,7 @@ async function open(options: RangesOptions): Promise<Result<Ranges>> {
 /** A peer opens no block ahead of need. It also sends no probe, because it knows nothing about its host's network. */
 function peerOptions(options: AgentOptions): AgentOptions {
   const tuning = { lowFree: 1, highFree: 1, ...options.tuning };
-  return forRanges({ ...options, tuning, holdDownProbe: 'off' });
+  return withRangesMarker({ ...options, tuning, holdDownProbe: 'off' });
 }
 
 async function prepare(peer: Peer, signal: AbortSignal | undefined): Promise<Result<Allocations>> {

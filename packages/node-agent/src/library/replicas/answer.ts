@@ -2,7 +2,7 @@
 import { existsSync } from 'node:fs';
 import type { Result } from '@hedgerow/core';
 import { isForRanges } from '../../agent/runtime/ownRanges.ts';
-import { formerPath } from '../../agent/setup/joinAnew.ts';
+import { formerStatePath } from '../../agent/setup/joinAnew.ts';
 import type { Agent, AgentOptions } from '../../contract/agent.ts';
 import { checkUnused } from '../../store/index.ts';
 import type { PollService } from '../../transport/types.ts';
@@ -59,7 +59,7 @@ export function isExpelled(agent: Agent): boolean {
 }
 
 function isEmpty(stateDir: string): boolean {
-  return checkUnused(stateDir).ok && !existsSync(formerPath(stateDir));
+  return checkUnused(stateDir).ok && !existsSync(formerStatePath(stateDir));
 }
 
 function hasDeparted(agent: Agent, member: string): boolean {

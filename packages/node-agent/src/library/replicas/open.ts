@@ -4,8 +4,8 @@ import { ok, type Result, refuse } from '@hedgerow/core';
 import { maxVoters } from '@hedgerow/core/internal/nameLog';
 import { isForRanges } from '../../agent/runtime/ownRanges.ts';
 import { withPortSharing } from '../../agent/runtime/portSharing.ts';
-import { keepNames } from '../../agent/setup/archivedNames.ts';
-import { archive, memberIn } from '../../agent/setup/joinAnew.ts';
+import { archiveNames } from '../../agent/setup/archivedNames.ts';
+import { archiveMember, findStoredMember } from '../../agent/setup/joinAnew.ts';
 import type { Agent } from '../../contract/agent.ts';
 import type { IpamOptions } from '../../contract/ipam.ts';
 import { checkUnused } from '../../store/index.ts';
@@ -81,7 +81,7 @@ async function openOnce(
 /** Moves the state of a removed member aside if its entry is listed, so that the replica joins as a new one. */
 async function archiveIfRemoved(self: Self, signal: AbortSignal): Promise<Result<void>> {
   const { stateDir } = self.options;
-  const stored = memberIn({ stateDir, ends: [] });
+  const stored = findStoredMember({ stateDir, replaceableEnds: [] });
   if (!stored.ok) return stored;
   if (stored.value === undefined) return ok(undefined);
   const { member, end } = stored.value;
@@ -99,8 +99,8 @@ async function archiveIfRemoved(self: Self, signal: AbortSignal): Promise<Result
       'This replica was removed, and `replicas` does not list it. Add its entry to join again, or stop it and erase its `stateDir`.',
     );
   self.log.info({ member }, 'this replica was removed but is listed: joining as a new member');
-  const savedNames = await keepNames(stateDir);
-  return savedNames.ok ? archive(stateDir) : savedNames;
+  const savedNames = await archiveNames(stateDir);
+  return savedNames.ok ? archiveMember(stateDir) : savedNames;
 }
 
 async function isListed(self: Self): Promise<boolean> {

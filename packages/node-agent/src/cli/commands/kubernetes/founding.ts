@@ -191,7 +191,7 @@ async function found(
 ): Promise<Result<Born & { readonly token: string }>> {
   const keyStored = await ensureKey(client, authoritySecret);
   if (!keyStored.ok) return keyStored;
-  const [{ foundAside, foundingPath }, { firstToken }] = await Promise.all([
+  const [{ initStagedCluster, foundingPath }, { firstToken }] = await Promise.all([
     import('../../../agent/index.ts'),
     import('../../firstToken.ts'),
   ]);
@@ -204,7 +204,7 @@ async function found(
       );
     }
     const { state: stateDir } = config;
-    const made = foundAside({ stateDir, cluster, pools, authorities, authorityKey });
+    const made = initStagedCluster({ stateDir, cluster, pools, authorities, authorityKey });
     if (!made.ok) return made;
     const state = foundingPath(stateDir);
     const token = firstToken({ ...config, state }, pools, Date.now(), { ttlMs, role: 'operator' });
@@ -217,13 +217,13 @@ async function found(
  * to create a different cluster, that one is discarded.
  */
 async function settle({ config }: CommandContext, text: string): Promise<Result<Settled>> {
-  const [{ settleFounding }, { decodeToken }] = await Promise.all([
+  const [{ resolveStagedCluster }, { decodeToken }] = await Promise.all([
     import('../../../agent/index.ts'),
     import('../../../identity/token/index.ts'),
   ]);
   const token = decodeToken(text);
   if (!token.ok) return token;
   const { network } = token.value.invitation;
-  const first = settleFounding(config.state, network);
+  const first = resolveStagedCluster(config.state, network);
   return first.ok ? ok({ network, isFirst: first.value !== undefined }) : first;
 }

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { must } from '@hedgerow/core';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { settleFounding } from '../../../agent/index.ts';
+import { resolveStagedCluster } from '../../../agent/index.ts';
 import { decodeToken } from '../../../identity/token/index.ts';
 import { readSecret, updateSecret, valueIn } from '../../../integrations/kubernetes/index.ts';
 import { type Roster, readRoster, writeRoster } from '../../../integrations/nodeLifecycle/index.ts';
@@ -62,7 +62,7 @@ async function afterLoss(state: ApiState, recorded: Partial<Roster> = {}) {
   };
   const annotate = async (key: string, value: string) =>
     updateSecret(client, await secret(), { annotations: { [key]: value } });
-  const joinWithOldToken = () => settleFounding(join(home, 'n'), network);
+  const joinWithOldToken = () => resolveStagedCluster(join(home, 'n'), network);
   const restore = async () => {
     const { metadata, data } = must(await readSecret(client, 'join-roster'));
     const copy = { metadata: { ...metadata, uid: 'restored' }, data };

@@ -6,7 +6,7 @@
 import { isIP } from 'node:net';
 import { ok, type Result, refuse } from '@hedgerow/core';
 import type { NetworkId } from '@hedgerow/core/crypto';
-import { archive, type Born } from '../../../agent/index.ts';
+import { archiveMember, type Born } from '../../../agent/index.ts';
 import { decodeToken, type ReadToken, tokenText } from '../../../identity/token/index.ts';
 import {
   type Nodes,
@@ -97,7 +97,7 @@ async function isWithoutMember({ context }: Manager, mayArchive: boolean): Promi
   if (checkUnused(context.config.state).ok) return true;
   if (!mayArchive) return false;
   const here = await memberHere(context);
-  return here.ok && here.value === undefined && archive(context.config.state).ok;
+  return here.ok && here.value === undefined && archiveMember(context.config.state).ok;
 }
 
 async function replaceLost(

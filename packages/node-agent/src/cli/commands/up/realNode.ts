@@ -4,7 +4,7 @@ import { existsSync } from 'node:fs';
 import { ok, type Result } from '@hedgerow/core';
 import { decodeGenesis } from '@hedgerow/core/membership';
 import type { Pool } from '@hedgerow/core/pool';
-import { authorityKeyPath, liveHolders, memberIn } from '../../../agent/index.ts';
+import { authorityKeyPath, findStoredMember, liveHolders } from '../../../agent/index.ts';
 import { apiSocketPath, callAgent } from '../../../api/index.ts';
 import { removeClaims } from '../../../host/dns/claimsFile.ts';
 import { removeCopies } from '../../../host/dns/copiesFile.ts';
@@ -104,7 +104,7 @@ async function mustEncrypt(run: string): Promise<boolean> {
 
 async function lastMember({ state, run }: Config): Promise<Result<Member | undefined>> {
   const node = await callAgent(run, 'GET /v1/status');
-  if (!node.ok) return memberIn({ stateDir: state, runDir: run, ends: [] });
+  if (!node.ok) return findStoredMember({ stateDir: state, runDir: run, replaceableEnds: [] });
   return ok({ ...node.value, end: removalOf(node.value) });
 }
 
