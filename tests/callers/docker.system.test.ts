@@ -100,7 +100,10 @@ describe.skipIf(whyNot).each(suites)('Docker of %s', (suite) => {
     // Docker starts these at once, so the driver learns their names only afterwards.
     await Promise.all(names.map((name) => start(host, name, { restart: 'always' })));
     const previous = new PreviousNames(host.node.place.runDir, 'docker');
-    await until('it has all names', () => previous.known('default', names).length === names.length);
+    await until(
+      'it has all names',
+      () => previous.filterKnown('default', names).length === names.length,
+    );
     const [known = ''] = await inDocker(host, 'pods', 'backend');
     await untilReached(host, 'proxy', known);
     await host.type('docker stop -t 0 backend\ndocker run --rm --network pods busybox sleep 2');

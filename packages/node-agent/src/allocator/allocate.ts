@@ -41,24 +41,24 @@ import { chooseInZone, zoneAdvice } from '@hedgerow/core/internal/zones';
 import type { AddressWish, Allocation, AllocationRefusal, Wish } from '../contract/allocator.ts';
 import { labelOf } from '../support/holderNames.ts';
 import { answers } from '../support/sockets.ts';
-import { chainsOf, checkChains } from './chains.ts';
+import { checkChains, readPoolChains } from './chains.ts';
 import {
   type AllocatorContext,
   allocationOf,
   attachmentOf,
-  enter,
-  forRequests,
+  openRunDir,
+  poolForRequests,
   type Refused,
   refuseWithAdvice,
 } from './ground.ts';
-import { createRequester, sleepOn, type WatchedTicket } from './ticket.ts';
+import { createRequester, sleepOnTicket, type WatchedTicket } from './ticket.ts';
 
 /**
  * The result of one attempt to allocate. If waiting may help, `pause` says how to sleep before the next attempt, and
  * the value `agent` means to wait until the agent is ready. `refusal` is a function, because only the last attempt
  * needs its message.
  */
-type Tried =
+type AttemptResult =
   | { readonly ok: true; readonly value: readonly Allocation[]; readonly isListed: () => boolean }
   | {
       readonly ok: false;
@@ -73,7 +73,7 @@ interface ValidatedRequest {
   /** For each address, its pool and then the fallbacks. */
   readonly chains: readonly (readonly string[])[];
   readonly requested: readonly string[];
-  readonly named: Pick<Wish, 'stickyName' | 'previousName' | 'pod'>;
+  readonly names: Pick<Wish, 'stickyName' | 'previousName' | 'pod'>;
   readonly netns: string;
 }
 
@@ -110,12 +110,12 @@ export async function allocate(
   if (!attachment.ok) return attachment;
   const excluded = parseExcluded(exclude);
   if (!excluded.ok) return excluded;
-  const chains = chainsOf(options);
+  const chains = readPoolChains(options);
   if (!chains.ok) return chains;
   const { attachment: name } = options;
   const isHashed = typeof name === 'string' && name !== attachment.value.containerId;
   const { stickyName, previousName, pod = isHashed ? labelOf(name) : undefined } = options;
-  const named = {
+  const names = {
     ...(stickyName === undefined ? {} : { stickyName }),
     ...(previousName && { previousName }),
     ...(pod && { pod }),
@@ -126,18 +126,18 @@ export async function allocate(
     chains: chains.value,
     requested,
     netns,
-    named,
+    names,
   };
   const requester = createRequester(context.host.files);
   try {
     const budget = new WaitBudget(context.host, () => performance.now(), requester, waitMs);
-    return await keepTrying(context, validated, budget, signal);
+    return await retryAllocation(context, validated, budget, signal);
   } finally {
     requester.end();
   }
 }
 
-async function keepTrying(
+async function retryAllocation(
   context: AllocatorContext,
   validated: ValidatedRequest,
   budget: WaitBudget<WatchedTicket>,
@@ -145,27 +145,27 @@ async function keepTrying(
 ): Promise<Result<readonly Allocation[], AllocationRefusal>> {
   const earlier: EarlierChoices = new Map();
   for (let waitedMs = 0; ; waitedMs = budget.recordWake()) {
-    if (signal?.aborted) return aborted();
-    const tried = attempt(context, validated, budget, earlier);
-    if (tried.ok) {
+    if (signal?.aborted) return refuseAborted();
+    const result = attempt(context, validated, budget, earlier);
+    if (result.ok) {
       budget.requester.end();
-      return untilListed(tried.isListed).then(() => ok(tried.value));
+      return waitUntilListed(result.isListed).then(() => ok(result.value));
     }
-    const { pause } = tried;
+    const { pause } = result;
     const leftMs = budget.waitMs - waitedMs;
-    if (pause === undefined || (pause === 'agent' && leftMs <= 0)) return tried.refusal();
-    if (pause === 'agent') await sleepOn(undefined, leftMs, signal);
-    else await sleepOn(pause.ticket, Math.min(pause.dueInMs, pause.leftMs), signal);
+    if (pause === undefined || (pause === 'agent' && leftMs <= 0)) return result.refusal();
+    if (pause === 'agent') await sleepOnTicket(undefined, leftMs, signal);
+    else await sleepOnTicket(pause.ticket, Math.min(pause.dueInMs, pause.leftMs), signal);
   }
 }
 
 /** Waits briefly for the agent to tell other nodes of a new sticky name. */
-async function untilListed(isListed: () => boolean): Promise<void> {
+async function waitUntilListed(isListed: () => boolean): Promise<void> {
   const untilMs = performance.now() + announceTimeoutMs;
   while (!isListed() && performance.now() < untilMs) await sleep(2);
 }
 
-function aborted(): Refused {
+function refuseAborted(): Refused {
   return refuse('aborted', 'The caller stopped waiting for an address; nothing was allocated.');
 }
 
@@ -174,24 +174,24 @@ function attempt(
   validated: ValidatedRequest,
   budget: WaitBudget<WatchedTicket>,
   earlier: EarlierChoices,
-): Tried {
+): AttemptResult {
   const { host } = context;
   const found = readRunState(context, validated);
   if (!found.ok) {
-    const pause = later.has(found.error.code) ? 'agent' : undefined;
+    const pause = retryableCodes.has(found.error.code) ? 'agent' : undefined;
     return { ok: false, pause, refusal: () => refuseWithAdvice(found.error) };
   }
   const { place, pools, agent, onlyBlocks } = found.value;
   const requests = buildPoolRequests(context, pools, validated);
   if (!requests.ok) return { ok: false, pause: undefined, refusal: () => requests };
   let pause: Pause<WatchedTicket> | undefined;
-  let lacking: PoolWish | undefined;
+  let unmetRequest: PoolWish | undefined;
   const held = attach(
     {
       files: host.files,
       place,
       attachment: validated.attachment,
-      ...validated.named,
+      ...validated.names,
       netns: validated.netns,
       onlyBlocks,
       // Make a repeated call return the same addresses. The library can do that safely, because no runtime undoes its
@@ -201,13 +201,13 @@ function attempt(
       wallMs: host.wallMs,
       isAgentRunning: () => isRunning(host, agent),
       isPausing: () => pause !== undefined,
-      waitForSpace: (poolRequest, lack) => {
+      waitForSpace: (poolRequest, localShortage) => {
         if (earlier.has(poolRequest.pool.name)) return false;
         for (const { held } of listAttachment(host.files, place, validated.attachment)?.claims ??
           [])
           if (held !== undefined) earlier.set(held.pool, held.address);
-        lacking = poolRequest.requested === undefined ? poolRequest : undefined;
-        pause = budget.pause(place, agent, poolRequest, lack);
+        unmetRequest = poolRequest.requested === undefined ? poolRequest : undefined;
+        pause = budget.pause(place, agent, poolRequest, localShortage);
         return false;
       },
     },
@@ -216,15 +216,15 @@ function attempt(
   if (!held.ok) {
     // If another caller or node took the address that an earlier attempt chose, try again without requesting it.
     if (earlier.delete(held.error.pool ?? '')) return attempt(context, validated, budget, earlier);
-    const shortage = () => lacking && budget.shortageOf(place, lacking);
-    const refusal = () => whyNot(context, place, held.error, requests.value, shortage());
+    const shortage = () => unmetRequest && budget.shortageOf(place, unmetRequest);
+    const refusal = () => explainRefusal(context, place, held.error, requests.value, shortage());
     return { ok: false, pause, refusal };
   }
   const allocated = held.value.flatMap(({ address, pool: name }) => {
     const pool = pools.find((each) => each.name === name);
     return pool === undefined ? [] : [{ pool, address }];
   });
-  const { stickyName } = validated.named;
+  const { stickyName } = validated.names;
   const key = stickyName === undefined ? '' : nameKey(validated.attachment, stickyName);
   const isListed = announceName(host.files, place, key, key === '' ? [] : allocated);
   const value = allocated.map(({ pool, address }) => allocationOf(pool, address));
@@ -232,7 +232,7 @@ function attempt(
 }
 
 /** Refusal codes that clear once the agent starts, so waiting may help. */
-const later: ReadonlySet<string> = new Set(['not-started', 'silent']);
+const retryableCodes: ReadonlySet<string> = new Set(['not-started', 'silent']);
 
 /**
  * Checks that new addresses may be allocated from the run directory, and reads the requested pools and the agent's
@@ -241,17 +241,17 @@ const later: ReadonlySet<string> = new Set(['not-started', 'silent']);
 function readRunState(context: AllocatorContext, { attachment, chains }: ValidatedRequest) {
   const names = chains.flat();
   const { host } = context;
-  const entered = enter(context);
-  if (!entered.ok) return entered;
-  const place = entered.value;
+  const opened = openRunDir(context);
+  if (!opened.ok) return opened;
+  const place = opened.value;
   const agent = readAgent(host, place);
   if (!agent.ok) return agent;
   const usable = usableBlocksOf(host, agent.value);
   if (!usable.ok) return usable;
-  const way = [...wayToAttachment(place, attachment)];
-  for (const name of names) way.push(...wayToBlocks(place, name));
-  const plain = checkPlain(host, way);
-  if (!plain.ok) return plain;
+  const paths = [...wayToAttachment(place, attachment)];
+  for (const name of names) paths.push(...wayToBlocks(place, name));
+  const pathCheck = checkPlain(host, paths);
+  if (!pathCheck.ok) return pathCheck;
   const pools = readPools(host.files, place, names, agent.value);
   if (!pools.ok) return pools;
   return ok({ place, pools: pools.value, agent: agent.value, onlyBlocks: usable.value });
@@ -262,21 +262,21 @@ function readRunState(context: AllocatorContext, { attachment, chains }: Validat
  */
 function buildPoolRequests(
   context: AllocatorContext,
-  named: readonly OpenPool[],
+  openPools: readonly OpenPool[],
   { excluded, ...validated }: ValidatedRequest,
 ): Result<readonly PoolWish[], AllocationRefusal> {
-  const rest = [...named];
-  const here = chooseInZone(
+  const rest = [...openPools];
+  const inZone = chooseInZone(
     validated.chains.map(({ length }) => rest.splice(0, length)),
     validated.requested,
   );
-  if (!here.ok) return refuse(here.error.code, `${here.error.message}: ${zoneAdvice}`);
-  const { chains, requested } = here.value;
+  if (!inZone.ok) return refuse(inZone.error.code, `${inZone.error.message}: ${zoneAdvice}`);
+  const { chains, requested } = inZone.value;
   const pools = chains.flat();
   const valid = checkChains(chains);
   if (!valid.ok) return valid;
   const checked = checkRequested(
-    pools.map((pool) => forRequests(context, pool)),
+    pools.map((pool) => poolForRequests(context, pool)),
     requested,
     excluded,
   );
@@ -284,7 +284,7 @@ function buildPoolRequests(
   const all = pools.map((pool): PoolWish => {
     const place = checked.value.find((one) => one.pool.name === pool.name);
     if (place === undefined) return { pool, excluded, isFreeOnly: context.isFreeOnly === true };
-    return { pool: forRequests(context, pool), excluded, requested: place.address };
+    return { pool: poolForRequests(context, pool), excluded, requested: place.address };
   });
   const requests: PoolWish[] = [];
   for (const { length } of chains) {
@@ -294,7 +294,7 @@ function buildPoolRequests(
   return ok(requests);
 }
 
-async function whyNot(
+async function explainRefusal(
   { host }: AllocatorContext,
   place: RunPlace,
   refused: AttachRefusal,
@@ -319,8 +319,13 @@ async function whyNot(
           `${what}: release addresses, or ${addAddressesAdvice({ pool, hasRanges })}`,
         );
       }
-      const listens = await answers(agentSocketPath(place.root));
-      const why = whyNoSpace({ ...host, isListening: () => listens }, place, pool, excluded);
+      const isAgentListening = await answers(agentSocketPath(place.root));
+      const why = whyNoSpace(
+        { ...host, isListening: () => isAgentListening },
+        place,
+        pool,
+        excluded,
+      );
       return refuse(code, `${what}: ${why}`);
     }
     case 'tidied':

@@ -6,7 +6,7 @@ import { must, ok } from '@hedgerow/core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { type Agent, createAgent, initCluster } from '../agent/index.ts';
 import { type Allocator, openAllocator } from './index.ts';
-import { modulesBehind } from './testModules.ts';
+import { listImportedModules } from './testModules.ts';
 
 const home = mkdtempSync(join(tmpdir(), 'hg-allocator-'));
 const [stateDir, runDir] = [join(home, 'state'), join(home, 'run')];
@@ -184,7 +184,7 @@ describe('an allocator on a host where no agent has run', () => {
 });
 
 it('the allocator imports no third-party package, and no agent, store or transport code', async () => {
-  const inputs = await modulesBehind(new URL('index.ts', import.meta.url));
+  const inputs = await listImportedModules(new URL('index.ts', import.meta.url));
   expect(inputs.filter((path) => path.includes('node_modules'))).toEqual([]);
   expect(inputs.filter((path) => /node-agent\/src\/(agent|store|transport)/.test(path))).toEqual(
     [],

@@ -17,7 +17,7 @@ import { warnOfUnknown } from '../support/unknownOptions.ts';
 import { allocate, allocateOptions } from './allocate.ts';
 import { type AllocatorContext, nodeHost } from './ground.ts';
 import { holderOf, list, locate, poolInfos, probe, release } from './held.ts';
-import { createRequester, sleepOn } from './ticket.ts';
+import { createRequester, sleepOnTicket } from './ticket.ts';
 
 /**
  * Creates an allocator. It holds no resources and reads the run directory on each call, so the directory need not exist yet. Codes:
@@ -59,7 +59,7 @@ export function openAllocator(
 }
 
 /** A block that is not open here yet. */
-interface Missing {
+interface MissingBlock {
   readonly place: RunPlace;
   readonly request: PoolWish;
   readonly isOpen: () => boolean;
@@ -72,7 +72,7 @@ const prepareTimeoutMs = 2_000;
 /** Asks the agent to open the blocks of these addresses before they are allocated. See `Allocator.prepare`. */
 async function prepare(context: AllocatorContext, addresses: readonly string[]): Promise<void> {
   const { files } = context.host;
-  const missing = new Map<string, Missing>();
+  const missing = new Map<string, MissingBlock>();
   for (const text of addresses) {
     const found = locate(context, text);
     if (!found.ok) continue;
@@ -87,14 +87,14 @@ async function prepare(context: AllocatorContext, addresses: readonly string[]):
   }
   const requester = createRequester(files);
   const sinceMs = context.host.wallMs();
-  let cameAtMs = performance.now();
-  let nextRequestAtMs = cameAtMs;
-  while (missing.size > 0 && performance.now() - cameAtMs < prepareTimeoutMs) {
+  let lastOpenedAtMs = performance.now();
+  let nextRequestAtMs = lastOpenedAtMs;
+  while (missing.size > 0 && performance.now() - lastOpenedAtMs < prepareTimeoutMs) {
     const nowMs = performance.now();
     for (const [key, { isOpen }] of missing) {
       if (!isOpen()) continue;
       missing.delete(key);
-      cameAtMs = nowMs;
+      lastOpenedAtMs = nowMs;
     }
     if (nowMs >= nextRequestAtMs) {
       for (const { sendRequest } of missing.values()) sendRequest();
@@ -103,7 +103,7 @@ async function prepare(context: AllocatorContext, addresses: readonly string[]):
     const [next] = missing.values();
     if (next === undefined) break;
     const { ticket, dueInMs } = requester.request(next.place, next.request, sinceMs);
-    await sleepOn(ticket, Math.min(dueInMs, nextRequestAtMs - nowMs));
+    await sleepOnTicket(ticket, Math.min(dueInMs, nextRequestAtMs - nowMs));
   }
   requester.end();
 }

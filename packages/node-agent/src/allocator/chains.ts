@@ -6,7 +6,7 @@ import type { Wish } from '../contract/allocator.ts';
 type Checked<T> = Result<T, Refusal<'bad-option'>>;
 
 /** Returns one list of names for each requested pool: that pool, followed by its fallback pools. */
-export function chainsOf({
+export function readPoolChains({
   pools,
   fallbackPools = {},
 }: Pick<Wish, 'pools' | 'fallbackPools'>): Checked<readonly (readonly string[])[]> {

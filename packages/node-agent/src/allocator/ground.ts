@@ -45,7 +45,7 @@ export interface AllocatorContext {
  * Returns the pool against which a requested address is checked. For an import or an adoption (`isAdopting`), the
  * result omits the fence, the ranges and `disabled`.
  */
-export function forRequests(
+export function poolForRequests(
   { isAdopting, ownExclusions }: AllocatorContext,
   pool: OpenPool,
 ): OpenPool {
@@ -64,7 +64,7 @@ export function forRequests(
 export type Refused = { readonly ok: false; readonly error: AllocationRefusal };
 
 /** Finds the current boot's part of the run directory. Codes: those of `HostRefusal`. */
-export function enter({ host, root }: AllocatorContext): Result<RunPlace, HostRefusal> {
+export function openRunDir({ host, root }: AllocatorContext): Result<RunPlace, HostRefusal> {
   const place = findPlace(host, root);
   if (!place.ok) return place;
   if (place.value !== 'absent') return ok(place.value);
@@ -86,8 +86,8 @@ export function attachmentOf(
     typeof name === 'string' ? { container: name, interface: onlyInterface } : name;
   const allowed = checkNetworkName(network);
   if (!allowed.ok && !isDurable) return allowed;
-  const plain = checkAttachment({ network, containerId: container, ifname });
-  if (plain.ok || typeof name !== 'string') return plain;
+  const unhashed = checkAttachment({ network, containerId: container, ifname });
+  if (unhashed.ok || typeof name !== 'string') return unhashed;
   // A name that cannot be a file name is replaced by its hash.
   const checked = checkHolderName(name);
   if (!checked.ok) return checked;
@@ -105,13 +105,13 @@ export function allocationOf(pool: OpenPool, address: Parameters<typeof ipEntry>
 }
 
 /** Stands in for the user id on platforms that have none. No other user can have written the run directory there. */
-const noUser = -1;
+const unknownUid = -1;
 
 /** The file system and clocks that allocation uses on Node. */
 export const nodeHost: Host = {
   files: nodeFiles,
   wallMs: Date.now,
   uptimeSeconds: readUptimeSeconds,
-  uid: () => geteuid?.() ?? noUser,
+  uid: () => geteuid?.() ?? unknownUid,
   bootId: readBootId,
 };

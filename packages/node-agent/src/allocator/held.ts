@@ -46,8 +46,8 @@ import {
   type AllocatorContext,
   allocationOf,
   attachmentOf,
-  enter,
-  forRequests,
+  openRunDir,
+  poolForRequests,
   refuseWithAdvice,
 } from './ground.ts';
 
@@ -55,22 +55,22 @@ type Outcome<T> = Result<T, AllocationRefusal>;
 
 /** See `Allocator.list`. */
 export function list(context: AllocatorContext): Outcome<readonly Held[]> {
-  const entered = enter(context);
+  const opened = openRunDir(context);
   // Without a run directory, nothing has been allocated.
-  if (!entered.ok)
-    return entered.error.code === 'not-started' ? ok([]) : refuseWithAdvice(entered.error);
-  const place = entered.value;
+  if (!opened.ok)
+    return opened.error.code === 'not-started' ? ok([]) : refuseWithAdvice(opened.error);
+  const place = opened.value;
   const pools = allPools(context, place);
   if (!pools.ok) return pools;
   const listed = listAttachments(context.host.files, place, context.network);
-  if (typeof listed === 'string') return io(listed);
-  return ok(listed.flatMap((each) => heldOf(pools.value, each)));
+  if (typeof listed === 'string') return refuseIo(listed);
+  return ok(listed.flatMap((each) => allocationsOf(pools.value, each)));
 }
 
 /** See `Allocator.pools`. */
 export function poolInfos(context: AllocatorContext): Outcome<readonly OpenPoolInfo[]> {
-  const entered = enter(context);
-  const pools = entered.ok ? allPools(context, entered.value) : refuseWithAdvice(entered.error);
+  const opened = openRunDir(context);
+  const pools = opened.ok ? allPools(context, opened.value) : refuseWithAdvice(opened.error);
   if (!pools.ok) return pools;
   return ok(
     pools.value.map((pool) => {
@@ -108,12 +108,12 @@ export function locate(
   context: AllocatorContext,
   text: string,
 ): Outcome<{ readonly place: RunPlace; readonly pool: OpenPool; readonly address: Address }> {
-  const entered = enter(context);
-  if (!entered.ok) return refuseWithAdvice(entered.error);
-  const place = entered.value;
+  const opened = openRunDir(context);
+  if (!opened.ok) return refuseWithAdvice(opened.error);
+  const place = opened.value;
   const all = allPools(context, place);
   if (!all.ok) return all;
-  const pools = all.value.map((pool) => forRequests(context, pool));
+  const pools = all.value.map((pool) => poolForRequests(context, pool));
   const checked = checkRequested(pools, [text]);
   if (!checked.ok) return checked;
   const [found] = checked.value;
@@ -124,7 +124,7 @@ export function locate(
 }
 
 /** The argument of `Allocator.release`. At least one field is required. */
-interface ToFree {
+interface ReleaseTarget {
   readonly attachment?: AttachmentId;
   readonly address?: string;
 }
@@ -134,16 +134,20 @@ export function release(
   context: AllocatorContext,
   held: Parameters<Allocator['release']>[0],
 ): Outcome<readonly Held[]> {
-  const owner = held?.address === undefined ? 'a text or an object' : 'a text or an object?';
-  const checked = checkOptions<ToFree>(held, { attachment: owner, address: 'a text?' });
+  const attachmentKind =
+    held?.address === undefined ? 'a text or an object' : 'a text or an object?';
+  const checked = checkOptions<ReleaseTarget>(held, {
+    attachment: attachmentKind,
+    address: 'a text?',
+  });
   if (!checked.ok) return checked;
   const { attachment: name, address } = checked.value;
   const attachment = name === undefined ? undefined : attachmentOf(context, name);
   if (attachment?.ok === false) return attachment;
-  const entered = enter(context);
-  if (!entered.ok)
-    return entered.error.code === 'not-started' ? ok([]) : refuseWithAdvice(entered.error);
-  const place = entered.value;
+  const opened = openRunDir(context);
+  if (!opened.ok)
+    return opened.error.code === 'not-started' ? ok([]) : refuseWithAdvice(opened.error);
+  const place = opened.value;
   // Refuse a run directory of a newer layout, which may store claims where this version would not look. No other
   // problem with the agent's file prevents a release.
   const agent = readAgent(context.host, place);
@@ -159,7 +163,7 @@ export function release(
 }
 
 /** The run directory with its pools. */
-interface Found {
+interface RunDirPools {
   readonly place: RunPlace;
   readonly pools: readonly OpenPool[];
 }
@@ -181,7 +185,7 @@ function readablePools(
   });
 }
 
-function heldOf(
+function allocationsOf(
   pools: readonly OpenPool[],
   { attachment, changedMs, claims }: ListedAttachment,
 ): readonly Held[] {
@@ -196,24 +200,24 @@ function heldOf(
 
 function releaseAll(
   { host }: AllocatorContext,
-  { place, pools }: Found,
+  { place, pools }: RunDirPools,
   attachment: Attachment,
 ): Outcome<readonly Held[]> {
-  const plain = checkPlain(host, wayToAttachment(place, attachment));
-  if (!plain.ok) return refuseWithAdvice(plain.error);
+  const pathCheck = checkPlain(host, wayToAttachment(place, attachment));
+  if (!pathCheck.ok) return refuseWithAdvice(pathCheck.error);
   const listed = listAttachment(host.files, place, attachment);
   const error = detach(host.files, place, attachment);
-  if (error !== undefined) return io(error);
-  return ok(listed === undefined ? [] : heldOf(pools, listed));
+  if (error !== undefined) return refuseIo(error);
+  return ok(listed === undefined ? [] : allocationsOf(pools, listed));
 }
 
 /** See `Allocator.holder`. */
 export function holderOf(context: AllocatorContext, text: string): Outcome<Holder | undefined> {
-  const entered = enter(context);
-  if (!entered.ok) {
-    return entered.error.code === 'not-started' ? ok(undefined) : refuseWithAdvice(entered.error);
+  const opened = openRunDir(context);
+  if (!opened.ok) {
+    return opened.error.code === 'not-started' ? ok(undefined) : refuseWithAdvice(opened.error);
   }
-  const place = entered.value;
+  const place = opened.value;
   const found = findClaim(context, { place, pools: readablePools(context, place) }, text);
   if (!found.ok || found.value === undefined) return found.ok ? ok(undefined) : found;
   const { network, containerId: container, ifname } = found.value.attachment;
@@ -221,59 +225,65 @@ export function holderOf(context: AllocatorContext, text: string): Outcome<Holde
 }
 
 /** An address with the claim that holds it. */
-interface Taken extends NonNullable<ReturnType<typeof holderAt>> {
-  readonly at: Parameters<typeof holderAt>[2];
+interface AddressClaim extends NonNullable<ReturnType<typeof holderAt>> {
+  readonly location: Parameters<typeof holderAt>[2];
 }
 
 /** Finds the claim on an address. Undefined if the address is not allocated on this node, or is in no pool. */
 function findClaim(
   context: AllocatorContext,
-  { place, pools }: Found,
+  { place, pools }: RunDirPools,
   text: string,
-): Outcome<Taken | undefined> {
+): Outcome<AddressClaim | undefined> {
   const address = parseAddress(text);
   if (!address.ok) return refuse('bad-request', address.error.message);
   const pool = pools.find(({ prefix }) => contains(prefix, address.value));
   if (pool === undefined) return ok(undefined);
-  const at = { pool: pool.name, block: blockOf(pool, address.value), address: address.value };
-  const holder = holderAt(context.host.files, place, at);
-  return ok(holder && { ...holder, at });
+  const location = { pool: pool.name, block: blockOf(pool, address.value), address: address.value };
+  const holder = holderAt(context.host.files, place, location);
+  return ok(holder && { ...holder, location });
 }
 
 /** Releases an address by undoing its specific claim, so a caller that allocates the address meanwhile keeps it. */
 function releaseAddress(
   context: AllocatorContext,
-  { place, pools }: Found,
+  { place, pools }: RunDirPools,
   text: string,
-  by: Attachment | undefined,
+  expectedHolder: Attachment | undefined,
 ): Outcome<readonly Held[]> {
   const found = findClaim(context, { place, pools }, text);
   if (!found.ok) return found;
-  if (found.value === undefined || !isOurs(context, found.value.attachment, by)) return ok([]);
+  if (
+    found.value === undefined ||
+    !isExpectedHolder(context, found.value.attachment, expectedHolder)
+  )
+    return ok([]);
   const { files } = context.host;
-  const { attachment, claim, at } = found.value;
-  const plain = checkPlain(context.host, wayToAttachment(place, attachment));
-  if (!plain.ok) return refuseWithAdvice(plain.error);
+  const { attachment, claim, location } = found.value;
+  const pathCheck = checkPlain(context.host, wayToAttachment(place, attachment));
+  if (!pathCheck.ok) return refuseWithAdvice(pathCheck.error);
   const listed = listAttachment(files, place, attachment);
-  const record = { pool: at.pool, block: at.block, candidates: [at.address] };
+  const record = { pool: location.pool, block: location.block, candidates: [location.address] };
   const error = undoClaim(files, place, attachment, claim, { record });
   removeAttachment(files, place, attachment);
-  if (error !== undefined) return io(error);
-  const freed = listed === undefined ? [] : heldOf(pools, listed);
-  return ok(freed.filter((each) => each.address === formatAddress(at.address)));
+  if (error !== undefined) return refuseIo(error);
+  const freed = listed === undefined ? [] : allocationsOf(pools, listed);
+  return ok(freed.filter((each) => each.address === formatAddress(location.address)));
 }
 
-function isOurs(
+function isExpectedHolder(
   { network }: AllocatorContext,
   holder: Attachment,
-  by: Attachment | undefined,
+  expectedHolder: Attachment | undefined,
 ): boolean {
   if (holder.network !== network) return false;
-  if (by === undefined) return true;
-  return holder.containerId === by.containerId && holder.ifname === by.ifname;
+  if (expectedHolder === undefined) return true;
+  return (
+    holder.containerId === expectedHolder.containerId && holder.ifname === expectedHolder.ifname
+  );
 }
 
-function io(code: FileErrorCode): Outcome<never> {
+function refuseIo(code: FileErrorCode): Outcome<never> {
   return refuse(
     'io',
     `Cannot access the run directory (${code}); existing allocations are unchanged.`,

@@ -5,7 +5,7 @@ import {
   readPreviousAddress,
   rememberHolder,
 } from '@hedgerow/core/internal/previous';
-import { type AllocatorContext, enter, nodeHost } from './ground.ts';
+import { type AllocatorContext, nodeHost, openRunDir } from './ground.ts';
 import { locate } from './held.ts';
 
 /** The previous addresses of the containers of one network. */
@@ -17,8 +17,8 @@ export class PreviousNames {
   }
 
   /** Returns those of the names that have a previous address in the pool. */
-  known(pool: string, names: readonly string[]): readonly string[] {
-    const place = enter(this.#context);
+  filterKnown(pool: string, names: readonly string[]): readonly string[] {
+    const place = openRunDir(this.#context);
     if (!place.ok) return [];
     return names.filter((name) =>
       readPreviousAddress(nodeHost.files, place.value, pool, this.#keyOf(name)),

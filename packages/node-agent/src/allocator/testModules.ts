@@ -3,7 +3,7 @@ import { fileURLToPath } from 'node:url';
 import { build, stop } from 'esbuild';
 
 /** Returns the paths of `entry` and of all modules that it imports, directly or indirectly. */
-export async function modulesBehind(entry: URL): Promise<readonly string[]> {
+export async function listImportedModules(entry: URL): Promise<readonly string[]> {
   const { metafile } = await build({
     entryPoints: [fileURLToPath(entry)],
     bundle: true,

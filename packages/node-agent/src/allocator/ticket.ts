@@ -26,11 +26,11 @@ export function createRequester(files: Files): BlockRequester<WatchedTicket> {
 function openTicket(files: Files, path: string): WatchedTicket | undefined {
   let watcher: FSWatcher | undefined;
   let isWoken = false;
-  let sleeper: (() => void) | undefined;
+  let pendingWake: (() => void) | undefined;
   function deliver(): void {
-    const wake = sleeper;
+    const wake = pendingWake;
     isWoken = wake === undefined;
-    sleeper = undefined;
+    pendingWake = undefined;
     wake?.();
   }
   try {
@@ -45,7 +45,7 @@ function openTicket(files: Files, path: string): WatchedTicket | undefined {
   }
   return {
     onWake(wake) {
-      sleeper = wake;
+      pendingWake = wake;
       if (isWoken) deliver();
     },
     close: () => watcher.close(),
@@ -61,7 +61,7 @@ const pollMs = 20;
  * Resolves when the agent writes to the ticket, `ms` have passed or the signal aborts. Without a ticket it resolves
  * after `pollMs` at the latest, so that the caller polls.
  */
-export function sleepOn(
+export function sleepOnTicket(
   ticket: WatchedTicket | undefined,
   ms: number,
   signal?: AbortSignal,

@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, it } from 'vitest';
-import { modulesBehind } from '../allocator/testModules.ts';
+import { listImportedModules } from '../allocator/testModules.ts';
 import { isPlainStart } from './plainStart.ts';
 
 const home = mkdtempSync(join(tmpdir(), 'hg-plain-'));
@@ -25,7 +25,7 @@ it('the Docker driver starts without the full command line if no flag, variable 
 });
 
 it("the Docker driver's entry point imports no third-party package, and no agent, store or protocol code", async () => {
-  const inputs = await modulesBehind(new URL('dockerMain.ts', import.meta.url));
+  const inputs = await listImportedModules(new URL('dockerMain.ts', import.meta.url));
   expect(inputs.filter((path) => path.includes('node_modules'))).toEqual([]);
   const heavy = /node-agent\/src\/(agent|store|transport)|core\/src\/(cluster|register|replica)/;
   expect(inputs.filter((path) => heavy.test(path))).toEqual([]);

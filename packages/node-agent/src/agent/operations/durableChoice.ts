@@ -11,7 +11,7 @@ import type { OpenPool } from '@hedgerow/core/claims';
 import { durableKey } from '@hedgerow/core/internal/durable';
 import { durableId } from '@hedgerow/core/internal/durableClaims';
 import { chooseInZone, servesZone, zoneAdvice } from '@hedgerow/core/internal/zones';
-import { chainsOf, checkChains } from '../../allocator/chains.ts';
+import { checkChains, readPoolChains } from '../../allocator/chains.ts';
 import type { DurableMethods, DurableRequest } from '../../contract/durable.ts';
 import type { Parts } from '../runtime/parts.ts';
 import { requestKinds } from './durable.ts';
@@ -61,7 +61,7 @@ async function chooseAndAllocate(
   request: DurableRequest,
 ): Outcome {
   const { name, signal, requested = [] } = request;
-  const poolChains = chainsOf(request);
+  const poolChains = readPoolChains(request);
   if (!poolChains.ok) return poolChains;
   // This lookup waits until the node has confirmed its register.
   const found = await methods.findDurable({

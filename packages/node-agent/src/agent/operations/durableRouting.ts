@@ -2,7 +2,7 @@
 import { type OptionKinds, ok, type Result, refuse } from '@hedgerow/core';
 import { formatAddress, parseAddress } from '@hedgerow/core/address';
 import type { Pool } from '@hedgerow/core/pool';
-import { chainsOf } from '../../allocator/chains.ts';
+import { readPoolChains } from '../../allocator/chains.ts';
 import type {
   DurableAllocation,
   DurableList,
@@ -70,7 +70,7 @@ async function allocate(
 ): Outcome {
   const optionsCheck = checkStrictOptions(request, requestKinds);
   if (!optionsCheck.ok) return optionsCheck;
-  const parsedChains = chainsOf(request);
+  const parsedChains = readPoolChains(request);
   if (!parsedChains.ok) return parsedChains;
   const chains = parsedChains.value;
   const pools = findPools(parts, [...new Set(chains.flat())]);

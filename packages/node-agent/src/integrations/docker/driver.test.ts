@@ -84,7 +84,7 @@ it('records previous addresses in a run directory of 0.3.0, which has no folder 
   rmSync(folder, { recursive: true });
   const previous = new PreviousNames(runDir, 'docker');
   for (const address of held()) previous.record(address, ['old']);
-  expect(previous.known('six', ['old'])).toEqual(['old']);
+  expect(previous.filterKnown('six', ['old'])).toEqual(['old']);
 });
 
 it('the driver closes each connection after its reply, because Docker retries without the body on a stale one', async () => {

@@ -54,9 +54,9 @@ export class UnnamedContainers {
   async nameFor({ pool, network }: PoolId, mac: string | undefined): Promise<string | undefined> {
     const { engine, signal } = this.#options;
     this.#isInBurst &&= performance.now() - this.#answeredMs < burstGapMs;
-    if (this.#isInBurst || (mac && this.#previous.known(pool, [mac]).length > 0)) return mac;
+    if (this.#isInBurst || (mac && this.#previous.filterKnown(pool, [mac]).length > 0)) return mac;
     const select = (names: readonly string[]): ReadonlySet<string> =>
-      new Set(this.#previous.known(pool, names));
+      new Set(this.#previous.filterKnown(pool, names));
     const isOnNetwork = (address: string, holder: string): boolean =>
       this.#macAt(address, network) === holder;
     const caller = await findCaller(engine, { select, isOnNetwork }, signal);

@@ -1,14 +1,14 @@
 /** Decides when to try again to start the containers that got no address. Docker and Podman try only once. */
 import { readAgent } from '@hedgerow/core/claims';
 import { usableBlocksOf } from '@hedgerow/core/internal/allocation';
-import { enter, nodeHost } from '../../allocator/ground.ts';
+import { nodeHost, openRunDir } from '../../allocator/ground.ts';
 
 /** The blocks that this node allocates from: none, only its offline blocks, or all. */
 export type Supply = 'none' | 'offline' | 'all';
 
 /** Returns which blocks this node can allocate from. It reads the run directory, so it needs no running agent. */
 export function supplyOf(runDir: string): Supply {
-  const place = enter({ host: nodeHost, root: runDir, network: '' });
+  const place = openRunDir({ host: nodeHost, root: runDir, network: '' });
   if (!place.ok) return 'none';
   const agent = readAgent(nodeHost, place.value);
   if (!agent.ok || !agent.value?.wasReady) return 'none';
