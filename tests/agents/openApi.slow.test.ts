@@ -8,7 +8,7 @@ import { encodeEntry, signAddition } from '@hedgerow/core/entries';
 import { openAllocator } from '@hedgerow/node-agent/allocator';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import {
-  type Call,
+  type CallArguments,
   callAgent,
   type OutputOf,
   type RouteName,
@@ -51,7 +51,7 @@ afterAll(() => cleanup.run());
 /** Calls a route that must succeed, and validates the answer. */
 async function call<Name extends RouteName>(
   route: Name,
-  ...input: Call<Name>
+  ...input: CallArguments<Name>
 ): Promise<OutputOf<Name>> {
   const answer = must(await callAgent(runDir, route, ...input));
   expect.soft(validate(route, answer)).toEqual([]);

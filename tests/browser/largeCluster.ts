@@ -2,7 +2,7 @@
 
 import type { AddressPage } from '@hedgerow/node-agent';
 import type { Page } from 'playwright-core';
-import { nothing } from '../../packages/node-agent/src/api/map/history.ts';
+import { emptySnapshot } from '../../packages/node-agent/src/api/map/history.ts';
 import type { MemberRow, Snapshot } from '../../packages/node-agent/src/api/map/snapshot.ts';
 
 const hosts = Array.from({ length: 150 }, (_, at) => ({
@@ -21,7 +21,7 @@ function healthOf(at: number): MemberRow['health'] {
 }
 
 const start: Snapshot = {
-  ...nothing,
+  ...emptySnapshot,
   pools: { default: { prefix: '10.244.0.0/16', blockLength: 26 } },
   members: Object.fromEntries(
     hosts.map(({ at, member, name }) => [

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { errorCode } from '@hedgerow/cni';
 import { must } from '@hedgerow/core';
 import { startHealth } from '../../../packages/node-agent/src/api/health.ts';
-import { createMetrics, type Measured } from '../../../packages/node-agent/src/api/metrics.ts';
+import { createMetrics, type MeasuredAgent } from '../../../packages/node-agent/src/api/metrics.ts';
 import { openApi } from '../../../packages/node-agent/src/api/openApi.ts';
 import responses from '../../../packages/node-agent/src/api/responses.json' with { type: 'json' };
 import { createApi } from '../../../packages/node-agent/src/api/server.ts';
@@ -161,7 +161,7 @@ async function metricItems(): Promise<readonly NamedItem[]> {
     on: () => undefined,
     off: () => undefined,
   };
-  const metrics = createMetrics(agent as unknown as Measured, '0');
+  const metrics = createMetrics(agent as unknown as MeasuredAgent, '0');
   const text = await metrics.text();
   metrics.stop();
   return Array.from(text.matchAll(/^# TYPE (\S+) (\S+)\n(.*)/gm), ([, name, type, sample = '']) => {

@@ -5,10 +5,10 @@ import type { MemberId } from '@hedgerow/core/crypto';
 import { History } from '../../src/api/map/history.ts';
 import {
   type Change,
+  type HistoryData,
   keyOf,
-  type Past,
-  placeOf,
   type Snapshot,
+  splitKey,
 } from '../../src/api/map/snapshot.ts';
 import type { JournalEntry } from '../../src/contract/journal.ts';
 import type { ReportedUsage } from '../../src/contract/status.ts';
@@ -51,7 +51,7 @@ export class Feed {
     return this.#history.now;
   }
 
-  get past(): Past {
+  get past(): HistoryData {
     return this.#history.past;
   }
 
@@ -94,7 +94,7 @@ export class Feed {
         this.#soon();
       });
     };
-    on<Past & { readonly nowMs: number }>('past', (past) => {
+    on<HistoryData & { readonly nowMs: number }>('past', (past) => {
       this.#history = new History(past);
       this.#entries = [];
       this.#usageReports = new Map();
@@ -155,11 +155,11 @@ interface Move {
 /** What a change moves from one member to another, starting at `before`. Splitting or merging a prefix is no move. */
 export function movesIn(before: Snapshot, { set, gone }: Change): readonly Move[] {
   const former = (gone.pieces ?? []).map((key) => ({
-    ...placeOf(key),
+    ...splitKey(key),
     owner: before.pieces[key]?.owner,
   }));
   return Object.entries(set.pieces ?? {}).flatMap(([key, { owner }]) => {
-    const { pool, prefix } = placeOf(key);
+    const { pool, prefix } = splitKey(key);
     const was = ownerAround(before, pool, prefix);
     const whole = prefixOf(prefix);
     const parts = former.filter(

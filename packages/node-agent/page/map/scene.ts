@@ -8,7 +8,7 @@ import {
   splitInto,
 } from '@hedgerow/core/address';
 import type { MemberId } from '@hedgerow/core/crypto';
-import { placeOf, type Snapshot } from '../../src/api/map/snapshot.ts';
+import { type Snapshot, splitKey } from '../../src/api/map/snapshot.ts';
 import { type Rect, rectOf } from './hilbert.ts';
 
 /** One piece of the ownership view, and its place on the map. */
@@ -55,7 +55,7 @@ export function sceneOf(snapshot: Snapshot, name: string): Scene | undefined {
   const pool = prefixOf(about.prefix);
   const areas = areasOf(snapshot.pieces, name, pool);
   const blocks = Object.entries(snapshot.blocks).flatMap(([key, row]): Block[] => {
-    const { pool: where, prefix: cidr } = placeOf(key);
+    const { pool: where, prefix: cidr } = splitKey(key);
     if (where !== name) return [];
     const { use, closed: isClosed = false, used, size } = row;
     const prefix = prefixOf(cidr);
@@ -66,7 +66,7 @@ export function sceneOf(snapshot: Snapshot, name: string): Scene | undefined {
 
 function areasOf(pieces: Snapshot['pieces'], name: string, pool: Prefix): readonly Area[] {
   const own = Object.entries(pieces).flatMap(([key, piece]) => {
-    const place = placeOf(key);
+    const place = splitKey(key);
     return place.pool === name ? [{ ...piece, prefix: prefixOf(place.prefix) }] : [];
   });
   own.sort((a, b) => comparePrefix(a.prefix, b.prefix));

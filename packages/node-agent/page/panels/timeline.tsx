@@ -1,11 +1,11 @@
 /** The timeline of the last hour: shows the changes per minute, and lets the user view any past moment. */
 import { useEffect, useMemo, useRef, useState } from 'preact/hooks';
 import { retentionMs } from '../../src/api/map/history.ts';
-import type { Past } from '../../src/api/map/snapshot.ts';
+import type { HistoryData } from '../../src/api/map/snapshot.ts';
 import { clockText } from '../words/names.ts';
 
 interface Props {
-  readonly past: Past;
+  readonly past: HistoryData;
   readonly nowMs: number;
   /** The moment that is shown; undefined for now. */
   readonly atMs: number | undefined;
@@ -70,7 +70,7 @@ export function Timeline({ past, nowMs, atMs, onAt }: Props) {
 }
 
 /** One bar of changes per minute. The scale is logarithmic, so that one grant is visible beside a cluster's start. */
-function Bars({ past, endMs }: { readonly past: Past; readonly endMs: number }) {
+function Bars({ past, endMs }: { readonly past: HistoryData; readonly endMs: number }) {
   const endMinute = Math.floor(endMs / minuteMs);
   const { changes } = past;
   const counts = useMemo(() => countsOf(past, endMinute), [changes, changes.length, endMinute]);
@@ -83,7 +83,7 @@ function Bars({ past, endMs }: { readonly past: Past; readonly endMs: number }) 
   );
 }
 
-function countsOf({ changes }: Past, endMinute: number): readonly number[] {
+function countsOf({ changes }: HistoryData, endMinute: number): readonly number[] {
   const counts = Array.from({ length: minutes }, () => 0);
   for (const { atMs, set } of changes) {
     const at = minutes - 1 - (endMinute - Math.floor(atMs / minuteMs));

@@ -10,19 +10,19 @@ import type {
   LossReport,
   ReleaseReport,
 } from '../contract/addresses.ts';
-import { type Handlers, type Nothing, nothing, type Route } from './operation.ts';
+import { type EmptyObject, emptyInput, type Handlers, type Route } from './operation.ts';
 
-const whichAddress = z.strictObject({ address: z.string().min(2).max(64) });
-const whichBlock = z.strictObject({ block: z.string().min(2).max(64) });
-const release = z.strictObject({
+const addressInput = z.strictObject({ address: z.string().min(2).max(64) });
+const blockInput = z.strictObject({ block: z.string().min(2).max(64) });
+const releaseInput = z.strictObject({
   address: z.string().min(2).max(64),
   force: z.boolean().optional(),
 });
-const collect = z.strictObject({ dryRun: z.boolean().optional() });
+const gcInput = z.strictObject({ dryRun: z.boolean().optional() });
 
 /** The routes for addresses. */
 export interface AddressRoutes {
-  'GET /v1/addresses': Route<Nothing, readonly AddressReport[]>;
+  'GET /v1/addresses': Route<EmptyObject, readonly AddressReport[]>;
   'GET /v1/address': Route<{ readonly address: string }, AddressDetail>;
   'GET /v1/block': Route<{ readonly block: string }, BlockReport>;
   'POST /v1/address/release': Route<
@@ -31,7 +31,7 @@ export interface AddressRoutes {
   >;
   'POST /v1/address/drop-name': Route<{ readonly address: string }, DroppedName>;
   'POST /v1/gc': Route<{ readonly dryRun?: boolean | undefined }, GcReport>;
-  'GET /v1/run-dir/loss': Route<Nothing, LossReport>;
+  'GET /v1/run-dir/loss': Route<EmptyObject, LossReport>;
   'POST /v1/run-dir/loss': Route<{ readonly ignoreBlind?: boolean | undefined }, LossReport>;
 }
 
@@ -40,43 +40,43 @@ export const addresses: Handlers<AddressRoutes> = {
   'GET /v1/addresses': {
     id: 'listAddresses',
     summary: 'The allocations on this node',
-    input: nothing,
+    input: emptyInput,
     run: async (agent) => ok(await agent.listAddresses()),
   },
   'GET /v1/address': {
     id: 'showAddress',
     summary: 'What this node knows about one address',
-    input: whichAddress,
+    input: addressInput,
     run: (agent, { address }) => agent.showAddress(address),
   },
   'GET /v1/block': {
     id: 'showBlock',
     summary: 'The addresses of a local block that cannot be allocated now, and why',
-    input: whichBlock,
+    input: blockInput,
     run: (agent, { block }) => agent.showBlock(block),
   },
   'POST /v1/address/release': {
     id: 'releaseAddress',
     summary: 'Release an address on this node; refused while its container may use it',
-    input: release,
+    input: releaseInput,
     run: (agent, { address, force }) => agent.releaseAddress(address, force),
   },
   'POST /v1/address/drop-name': {
     id: 'dropName',
     summary: 'Stop keeping an address for the name that it follows',
-    input: whichAddress,
+    input: addressInput,
     run: (agent, { address }) => agent.dropName(address),
   },
   'POST /v1/gc': {
     id: 'collectGarbage',
     summary: 'Release the addresses of containers that are certainly gone',
-    input: collect,
+    input: gcInput,
     run: async (agent, { dryRun }) => ok(await agent.collectGarbage(dryRun)),
   },
   'GET /v1/run-dir/loss': {
     id: 'getLoss',
     summary: 'Blocks that the run directory lost while containers may have been running',
-    input: nothing,
+    input: emptyInput,
     run: async (agent) => ok(await agent.aboutLoss()),
   },
   'POST /v1/run-dir/loss': {

@@ -34,7 +34,7 @@ function timeoutOf(path: string): number {
  * The paths that an agent of 0.1.0 answers in the current format. It would misread other requests, or ignore some of
  * their fields.
  */
-const sharedWith623671a = /^\/v1\/(map|addresses|address|address\/release|gc|leave)$/;
+const routesSharedWithV010 = /^\/v1\/(map|addresses|address|address\/release|gc|leave)$/;
 
 /** A route of the local API, such as `GET /v1/status`. */
 export type RouteName = keyof Routes;
@@ -43,7 +43,7 @@ export type RouteName = keyof Routes;
 export type OutputOf<Name extends RouteName> = Responses[Name];
 
 /** The arguments after a route's name: its input, which is optional if it has no required field. */
-export type Call<Name extends RouteName> =
+export type CallArguments<Name extends RouteName> =
   Record<never, never> extends Routes[Name]['input']
     ? readonly [input?: Routes[Name]['input']]
     : readonly [input: Routes[Name]['input']];
@@ -52,13 +52,13 @@ export type Call<Name extends RouteName> =
 export async function callAgent<Name extends RouteName>(
   runDir: string,
   route: Name,
-  ...[input]: Call<Name>
+  ...[input]: CallArguments<Name>
 ): Promise<Result<OutputOf<Name>>> {
   const [method, path = ''] = route.split(' ');
-  if (!sharedWith623671a.test(path) && readLayoutVersion(nodeFiles, runDir) === 1) {
+  if (!routesSharedWithV010.test(path) && readLayoutVersion(nodeFiles, runDir) === 1) {
     const status = await send(runDir, '/v1/status');
     if (!status.ok) return status;
-    if (isOf623671a(status.value)) return agentOf623671a();
+    if (isV010Status(status.value)) return refuseV010Agent();
   }
   if (method === 'POST') return send(runDir, path, input ?? {});
   return send(runDir, `${path}${queryOf(input ?? {})}`);
@@ -84,8 +84,10 @@ function queryOf(input: object): string {
 export async function checkAgentVersion(runDir: string): Promise<Result<void>> {
   const status = await send<{ readonly version: string } | null>(runDir, '/v1/status');
   if (!status.ok || status.value === null) return ok(undefined);
-  if (isOf623671a(status.value)) return agentOf623671a();
-  return status.value.version === version ? ok(undefined) : agentOfVersion(status.value.version);
+  if (isV010Status(status.value)) return refuseV010Agent();
+  return status.value.version === version
+    ? ok(undefined)
+    : refuseAgentVersion(status.value.version);
 }
 
 function send<T>(runDir: string, path: string, body?: unknown): Promise<Result<T>> {
@@ -95,55 +97,55 @@ function send<T>(runDir: string, path: string, body?: unknown): Promise<Result<T
     const method = body === undefined ? 'GET' : 'POST';
     const headers = body === undefined ? {} : { 'content-type': 'application/json' };
     // Use a new connection for each request: a pooled one may lead to an agent that has exited.
-    const how = { socketPath, path, method, headers, timeout: timeoutMs, agent: false };
-    const call = request(how, (response) => {
+    const options = { socketPath, path, method, headers, timeout: timeoutMs, agent: false };
+    const call = request(options, (response) => {
       let text = '';
       response.setEncoding('utf8');
       response.on('data', (chunk: string) => {
         text += chunk;
       });
-      response.on('error', (error) => resolve(explain(runDir, error)));
+      response.on('error', (error) => resolve(explainSocketError(runDir, error)));
       response.on('end', () => resolve(readAnswer(path, response.statusCode ?? 0, text)));
     });
     call.on('timeout', () => {
       const error = new Error(`no answer within ${timeoutMs / 1000} s`);
       call.destroy(Object.assign(error, { code: 'ETIMEDOUT' }));
     });
-    call.on('error', (error: NodeJS.ErrnoException) => resolve(explain(runDir, error)));
+    call.on('error', (error: NodeJS.ErrnoException) => resolve(explainSocketError(runDir, error)));
     if (body instanceof Readable) body.pipe(call);
     else call.end(body === undefined ? undefined : JSON.stringify(body));
   });
 }
 
 /**
- * Passes each event after the number `after` to `read`, until the agent ends. Refusals: `agent-down`, `agent`; a stream
+ * Passes each event after the number `after` to `onEvent`, until the agent ends. Refusals: `agent-down`, `agent`; a stream
  * that ended is `agent-down` too.
  */
 export function followEvents(
   runDir: string,
   after: number,
-  read: (event: JournalEntry) => void,
+  onEvent: (event: JournalEntry) => void,
 ): Promise<Result<never>> {
   const path = `${streamPath}${queryOf({ after })}`;
   const socketPath = apiSocketPath(runDir);
   return new Promise((resolve) => {
     const call = request({ socketPath, path, agent: false }, (response) => {
-      if (response.statusCode === 404) resolve(agentLacks(path));
+      if (response.statusCode === 404) resolve(refuseUnknownPath(path));
       const lines = createInterface(response);
       // Ignore the error that a killed agent causes, because the `close` handler below reports the end of the stream.
       lines.on('error', () => undefined);
       lines.on('line', (line) => {
-        if (line.startsWith('data: ')) read(JSON.parse(line.slice('data: '.length)));
+        if (line.startsWith('data: ')) onEvent(JSON.parse(line.slice('data: '.length)));
       });
       response.on('close', () => resolve(refusal('agent-down', 'ended', {})));
     });
-    call.on('error', (error: NodeJS.ErrnoException) => resolve(explain(runDir, error)));
+    call.on('error', (error: NodeJS.ErrnoException) => resolve(explainSocketError(runDir, error)));
     call.end();
   });
 }
 
 function readAnswer<T>(path: string, status: number, text: string): Result<T> {
-  if (status === 404) return agentLacks(path);
+  if (status === 404) return refuseUnknownPath(path);
   try {
     const data = JSON.parse(text);
     if (status === 200) return ok(data);
@@ -164,9 +166,10 @@ function readAnswer<T>(path: string, status: number, text: string): Result<T> {
  * The refusal when no agent runs. Includes any reason that the last agent left for plugins, such as a failed start or a
  * leave.
  */
-function notRunning(runDir: string, socket: string): Result<never> {
-  const read = readAgentFile(nodeFiles, runDir);
-  const { ready = false, reasons = [] } = typeof read !== 'string' && read.ok ? read.value : {};
+function refuseNotRunning(runDir: string, socket: string): Result<never> {
+  const agentFile = readAgentFile(nodeFiles, runDir);
+  const { ready = false, reasons = [] } =
+    typeof agentFile !== 'string' && agentFile.ok ? agentFile.value : {};
   const [reason] = reasons;
   if (ready || reason === undefined || ordinaryReasons.includes(reason))
     return refusal('agent-down', 'not-running', { socket });
@@ -176,10 +179,10 @@ function notRunning(runDir: string, socket: string): Result<never> {
   return refusal('agent-down', 'failed', { socket, detail: reason });
 }
 
-function explain(runDir: string, error: NodeJS.ErrnoException): Result<never> {
+function explainSocketError(runDir: string, error: NodeJS.ErrnoException): Result<never> {
   const socketPath = apiSocketPath(runDir);
   if (error.code === 'ENOENT' || error.code === 'ECONNREFUSED') {
-    return notRunning(runDir, socketPath);
+    return refuseNotRunning(runDir, socketPath);
   }
   if (error.code === 'EACCES') {
     return refusal('agent-down', 'no-permission', { socket: socketPath });
@@ -190,8 +193,8 @@ function explain(runDir: string, error: NodeJS.ErrnoException): Result<never> {
       `Cannot open ${socketPath}: part of that path is a file. Pass the run directory of the agent with --run.`,
     );
   }
-  const isSlow = error.code === 'ETIMEDOUT';
-  const advice = isSlow
+  const isTimeout = error.code === 'ETIMEDOUT';
+  const advice = isTimeout
     ? ' The agent is hung or overloaded. Run `hedgerow status` later to see whether the request took effect.'
     : '';
   return refuse('agent', `Cannot reach the agent on ${socketPath}: ${error.message}.${advice}`);
@@ -200,12 +203,12 @@ function explain(runDir: string, error: NodeJS.ErrnoException): Result<never> {
 // The functions below handle a running agent of an earlier version, which was not restarted after an upgrade.
 
 /** True if the status comes from an agent of 0.1.0 (commit 623671a), the only release that reports no version. */
-function isOf623671a(status: unknown): boolean {
+function isV010Status(status: unknown): boolean {
   return typeof status === 'object' && status !== null && !('version' in status);
 }
 
 /** Returns the refusal for a running agent of 0.1.0. Code: `agent-version`. */
-function agentOf623671a(): Result<never> {
+function refuseV010Agent(): Result<never> {
   return refuse(
     'agent-version',
     `The running agent is of the release 623671a, which this command (version ${version}) cannot work with. Nothing was changed. ` +
@@ -214,7 +217,7 @@ function agentOf623671a(): Result<never> {
 }
 
 /** Returns the refusal for an agent of another version whose answer is unreadable. Code: `agent-version`. */
-function agentOfVersion(running: string): Result<never> {
+function refuseAgentVersion(running: string): Result<never> {
   return refuse(
     'agent-version',
     `The running agent has version ${running}, and this command (version ${version}) cannot read its answer. ` +
@@ -223,7 +226,7 @@ function agentOfVersion(running: string): Result<never> {
 }
 
 /** Returns the refusal for a path that an older agent does not serve. It keeps the agent's code, `not-found`. */
-function agentLacks(path: string): Result<never> {
+function refuseUnknownPath(path: string): Result<never> {
   return refuse(
     'not-found',
     `The running agent does not serve ${path.split('?')[0]}: it is older than this command (version ${version}). Nothing was changed. ` +

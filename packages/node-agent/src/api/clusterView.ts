@@ -6,7 +6,7 @@ import type {
   DuplicateReport,
   PoolTotals,
 } from '../contract/clusterView.ts';
-import { type Handlers, type Nothing, nothing, type Route } from './operation.ts';
+import { type EmptyObject, emptyInput, type Handlers, type Route } from './operation.ts';
 
 /** The routes for cluster-wide address reports. */
 export interface ClusterViewRoutes {
@@ -15,8 +15,8 @@ export interface ClusterViewRoutes {
     { readonly name?: string | undefined; readonly cursor?: string | undefined },
     AddressPage
   >;
-  'GET /v1/cluster/totals': Route<Nothing, readonly PoolTotals[]>;
-  'POST /v1/cluster/duplicates': Route<Nothing, DuplicateReport>;
+  'GET /v1/cluster/totals': Route<EmptyObject, readonly PoolTotals[]>;
+  'POST /v1/cluster/duplicates': Route<EmptyObject, DuplicateReport>;
 }
 
 /** The handlers of the routes for cluster-wide address reports. */
@@ -39,13 +39,13 @@ export const clusterView: Handlers<ClusterViewRoutes> = {
   'GET /v1/cluster/totals': {
     id: 'getPoolTotals',
     summary: 'How full each pool is',
-    input: nothing,
+    input: emptyInput,
     run: (agent) => agent.poolTotals(),
   },
   'POST /v1/cluster/duplicates': {
     id: 'findDuplicates',
     summary: 'Look for addresses that are live on two nodes',
-    input: nothing,
+    input: emptyInput,
     run: (agent) => agent.findDuplicates(),
   },
 };

@@ -12,19 +12,19 @@ import type {
 import type { NamedMember } from '../contract/members.ts';
 import {
   base64,
-  bytesOf,
+  type EmptyObject,
   type Encoded,
+  emptyInput,
+  fromBase64,
   type Handlers,
-  type Nothing,
-  nothing,
   type Route,
 } from './operation.ts';
 
 const text = z.string().min(1).max(253);
-const whichMember = z.strictObject({ member: text });
+const memberInput = z.strictObject({ member: text });
 const forceForgetOrder = z.strictObject({ member: text, heir: text, by: text, signature: base64 });
 const releaseDurable = z.int().min(0).optional();
-const forget = z.strictObject({
+const forgetInput = z.strictObject({
   member: text,
   now: z.boolean().optional(),
   releaseDurable,
@@ -39,12 +39,12 @@ const forget = z.strictObject({
   order: z.strictObject({ by: text, signature: base64 }).optional(),
 });
 
-const leaveOrder = z.strictObject({ member: text, order: forget.shape.order });
+const leaveOrder = z.strictObject({ member: text, order: forgetInput.shape.order });
 
-function signed<T extends { readonly signature: string }>(
+function decodeSignature<T extends { readonly signature: string }>(
   order: T,
 ): Omit<T, 'signature'> & { readonly signature: Uint8Array } {
-  return { ...order, signature: bytesOf(order.signature) };
+  return { ...order, signature: fromBase64(order.signature) };
 }
 
 /** The body of `POST /v1/forget`. */
@@ -65,7 +65,7 @@ export interface DepartureRoutes {
   'GET /v1/forget': Route<{ readonly member: string }, ForgetReport>;
   'POST /v1/forget': Route<ForgetRequest, ForgetReport>;
   'POST /v1/forget/plan': Route<RemovalRequest, RemovalReport>;
-  'GET /v1/leave': Route<Nothing, LeaveReport>;
+  'GET /v1/leave': Route<EmptyObject, LeaveReport>;
   'POST /v1/leave': Route<LeaveOptions, LeaveReport>;
   'POST /v1/members/leave': Route<
     { readonly member: string; readonly order?: Encoded<Order> | undefined },
@@ -73,23 +73,23 @@ export interface DepartureRoutes {
   >;
 }
 
-/** The handlers of the routes for `forget` and `leave`. */
+/** The handlers of the routes for `forgetInput` and `leave`. */
 export const departures: Handlers<DepartureRoutes> = {
   'GET /v1/forget': {
     id: 'getForget',
     summary: 'What a member owns, and the result of the last attempt to forget it',
-    input: whichMember,
+    input: memberInput,
     run: (agent, { member }) => agent.aboutForget(member),
   },
   'POST /v1/forget': {
     id: 'forget',
     summary: 'Start to forget a permanently stopped member; returns at once, so poll with GET',
-    input: forget,
+    input: forgetInput,
     run: (agent, { member, unsafe, order, ...options }) =>
       agent.forget(member, {
         ...options,
-        unsafe: unsafe && { ...unsafe, orders: unsafe.orders.map(signed) },
-        order: order && signed(order),
+        unsafe: unsafe && { ...unsafe, orders: unsafe.orders.map(decodeSignature) },
+        order: order && decodeSignature(order),
       }),
   },
   'POST /v1/forget/plan': {
@@ -101,7 +101,7 @@ export const departures: Handlers<DepartureRoutes> = {
   'GET /v1/leave': {
     id: 'getLeave',
     summary: "This node's progress in leaving",
-    input: nothing,
+    input: emptyInput,
     run: (agent) => ok(agent.leaving()),
   },
   'POST /v1/leave': {
@@ -114,6 +114,6 @@ export const departures: Handlers<DepartureRoutes> = {
     id: 'orderLeave',
     summary: 'Order another node to leave, as an operator or an authority',
     input: leaveOrder,
-    run: (agent, { member, order }) => agent.orderLeave(member, order && signed(order)),
+    run: (agent, { member, order }) => agent.orderLeave(member, order && decodeSignature(order)),
   },
 };

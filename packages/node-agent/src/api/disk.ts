@@ -2,11 +2,11 @@
 import { refuse } from '@hedgerow/core';
 import * as z from 'zod';
 import type { DiskOverride } from './handle.ts';
-import type { Handlers, Nothing, Route } from './operation.ts';
+import type { EmptyObject, Handlers, Route } from './operation.ts';
 
 /** The route that confirms the state directory. */
 export interface DiskRoutes {
-  'POST /v1/disk/confirm': Route<{ readonly override: DiskOverride }, Nothing>;
+  'POST /v1/disk/confirm': Route<{ readonly override: DiskOverride }, EmptyObject>;
 }
 
 /** The handler of that route. */

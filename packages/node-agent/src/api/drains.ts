@@ -3,13 +3,13 @@ import { ok } from '@hedgerow/core';
 import { maxDrainMembers } from '@hedgerow/core/internal/drains';
 import * as z from 'zod';
 import type { DrainReport, DrainRequest } from '../contract/drains.ts';
-import { type Handlers, type Nothing, nothing, type Route } from './operation.ts';
+import { type EmptyObject, emptyInput, type Handlers, type Route } from './operation.ts';
 
 const members = z.array(z.string().min(1).max(64)).max(maxDrainMembers);
 
 /** The routes for drains. */
 export interface DrainRoutes {
-  'GET /v1/drains': Route<Nothing, DrainReport>;
+  'GET /v1/drains': Route<EmptyObject, DrainReport>;
   'POST /v1/drains': Route<DrainRequest, DrainReport>;
 }
 
@@ -18,7 +18,7 @@ export const drains: Handlers<DrainRoutes> = {
   'GET /v1/drains': {
     id: 'getDrains',
     summary: 'What the draining and deleted members still guard and own',
-    input: nothing,
+    input: emptyInput,
     run: (agent) => ok(agent.drains()),
   },
   'POST /v1/drains': {

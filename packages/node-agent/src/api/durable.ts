@@ -7,7 +7,7 @@ import type {
   DurableRelease,
   DurableUpdate,
 } from '../contract/durable.ts';
-import { type Handlers, type Nothing, nothing, type Route } from './operation.ts';
+import { type EmptyObject, emptyInput, type Handlers, type Route } from './operation.ts';
 
 interface Request {
   readonly name: string;
@@ -20,7 +20,7 @@ interface Request {
 
 /** The routes for durable allocations. */
 export interface DurableRoutes {
-  'GET /v1/durable': Route<Nothing, readonly DurableAllocation[]>;
+  'GET /v1/durable': Route<EmptyObject, readonly DurableAllocation[]>;
   'POST /v1/durable': Route<Request, readonly DurableAllocation[]>;
   'POST /v1/durable/update': Route<
     Omit<DurableUpdate, 'signal' | 'waitMs'>,
@@ -37,7 +37,7 @@ export const durable: Handlers<DurableRoutes> = {
   'GET /v1/durable': {
     id: 'listDurable',
     summary: 'The durable allocations of this node and of the durable=only pools',
-    input: nothing,
+    input: emptyInput,
     run: (agent) => agent.listDurable(),
   },
   'POST /v1/durable': {

@@ -24,9 +24,15 @@ export interface DurableFileRoutes {
 
 const pools = z.array(z.string()).optional();
 const flag = z.boolean().optional();
-const title = z.string().optional();
+const columnTitle = z.string().optional();
 const columns = z
-  .strictObject({ name: title, address: title, pool: title, value: title, poolDefinitions: title })
+  .strictObject({
+    name: columnTitle,
+    address: columnTitle,
+    pool: columnTitle,
+    value: columnTitle,
+    poolDefinitions: columnTitle,
+  })
   .optional();
 
 /** The handlers of the routes for files of durable allocations. */

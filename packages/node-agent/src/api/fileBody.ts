@@ -45,13 +45,14 @@ function unescapeInPlace(rest: Buffer): Buffer {
   const bytes = rest.subarray(0, -1);
   const decoder = new StringDecoder();
   let length = 0;
-  let halfPair = '';
+  let highSurrogate = '';
   for (let start = 0; start < bytes.length; ) {
     const end = endOfSlice(bytes, start);
-    const text = halfPair + JSON.parse(`"${decoder.write(bytes.subarray(start, end))}"`);
+    const text = highSurrogate + JSON.parse(`"${decoder.write(bytes.subarray(start, end))}"`);
     // Keep the first half of a surrogate pair for the next slice, because UTF-8 encodes both halves together.
-    halfPair = end < bytes.length && /[\ud800-\udbff]/.test(text.slice(-1)) ? text.slice(-1) : '';
-    length += bytes.write(text.slice(0, text.length - halfPair.length), length);
+    highSurrogate =
+      end < bytes.length && /[\ud800-\udbff]/.test(text.slice(-1)) ? text.slice(-1) : '';
+    length += bytes.write(text.slice(0, text.length - highSurrogate.length), length);
     start = end;
   }
   return bytes.subarray(0, length);

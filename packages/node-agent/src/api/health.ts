@@ -6,7 +6,7 @@ import { createServer, type ServerResponse } from 'node:http';
 import { ok, type Result } from '@hedgerow/core';
 import type { Status } from '../contract/status.ts';
 import type { AgentHandle } from './handle.ts';
-import { endpointOf, listenOn } from './listen.ts';
+import { listenOn, parseEndpoint } from './listen.ts';
 import type { Metrics } from './metrics.ts';
 import type { ApiServer } from './server.ts';
 
@@ -45,7 +45,7 @@ export async function startHealth(
       });
     });
   });
-  const port = await listenOn(server, endpointOf(endpoint), 'health checks');
+  const port = await listenOn(server, parseEndpoint(endpoint), 'health checks');
   if (!port.ok) return port;
   const close = (): Promise<void> =>
     new Promise((done) => {

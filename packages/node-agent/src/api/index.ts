@@ -1,5 +1,5 @@
 export {
-  type Call,
+  type CallArguments,
   callAgent,
   checkAgentVersion,
   followEvents,
@@ -8,6 +8,6 @@ export {
 } from './client.ts';
 export type { DiskOverride } from './handle.ts';
 export { type AgentHandle, apiSocketPath } from './handle.ts';
-export { type Endpoint, endpointOf, listenOn } from './listen.ts';
+export { type Endpoint, listenOn, parseEndpoint } from './listen.ts';
 export type { Encoded } from './operation.ts';
 export type { TokenRequest } from './tokens.ts';

@@ -7,7 +7,7 @@ import type { Handlers, Route } from './operation.ts';
 import { addStream, type Router } from './router.ts';
 
 // Query parameters are strings, so the number must be coerced.
-const which = z.strictObject({ after: z.coerce.number().int().min(0).exactOptional() });
+const eventsQuery = z.strictObject({ after: z.coerce.number().int().min(0).exactOptional() });
 
 /** The routes for the event log; see `addJournalStream` for the stream. */
 export interface JournalRoutes {
@@ -19,7 +19,7 @@ export const journal: Handlers<JournalRoutes> = {
   'GET /v1/events': {
     id: 'listEvents',
     summary: 'The last 1,000 events since the agent started; /v1/events/stream follows new ones',
-    input: which,
+    input: eventsQuery,
     run: (agent, { after }) => ok(agent.journal(after)),
   },
 };
@@ -32,7 +32,7 @@ export function addJournalStream(
   agent: Pick<AgentHandle, 'journal' | 'on' | 'off'>,
 ): void {
   addStream(router, streamPath, (query, send) => {
-    const parsed = which.safeParse(query);
+    const parsed = eventsQuery.safeParse(query);
     const sendEntry = (each: JournalEntry): void => send(each, { id: each.number });
     for (const each of agent.journal(parsed.success ? parsed.data.after : undefined))
       sendEntry(each);

@@ -11,27 +11,27 @@ export interface Endpoint {
 }
 
 /** Reads `host:port`, in which an IPv6 address has brackets. */
-export function endpointOf(text: string): Endpoint {
+export function parseEndpoint(text: string): Endpoint {
   const colon = text.lastIndexOf(':');
   const host = text.slice(0, colon).replace(/^\[(.*)\]$/, '$1');
   return { host, port: Number(text.slice(colon + 1)) };
 }
 
 /**
- * Starts listening and resolves to the port, which the system chooses for port 0. `what` names the service in the
+ * Starts listening and resolves to the port, which the system chooses for port 0. `serviceName` names the service in the
  * refusal (code `http`).
  */
 export function listenOn(
   server: Server,
   { host, port }: Endpoint,
-  what: string,
+  serviceName: string,
 ): Promise<Result<number>> {
   return new Promise((resolve) => {
     const onError = (error: Error): void => {
       resolve(
         refuse(
           'http',
-          `Cannot serve ${what} on ${host || 'all interfaces'}, port ${port}: ${error.message}`,
+          `Cannot serve ${serviceName} on ${host || 'all interfaces'}, port ${port}: ${error.message}`,
         ),
       );
     };

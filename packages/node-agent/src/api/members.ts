@@ -8,21 +8,28 @@ import type {
   MemberReport,
   RevocationPlan,
 } from '../contract/members.ts';
-import { base64, bytesOf, type Handlers, type Nothing, nothing, type Route } from './operation.ts';
+import {
+  base64,
+  type EmptyObject,
+  emptyInput,
+  fromBase64,
+  type Handlers,
+  type Route,
+} from './operation.ts';
 
 const member = z.string().min(1).max(253);
 
 /** The routes for members and keys. */
 export interface MemberRoutes {
-  'GET /v1/members': Route<Nothing, readonly MemberReport[]>;
+  'GET /v1/members': Route<EmptyObject, readonly MemberReport[]>;
   'GET /v1/members/revocation': Route<{ readonly member: string }, RevocationPlan>;
-  'GET /v1/authorities': Route<Nothing, AuthoritiesReport>;
+  'GET /v1/authorities': Route<EmptyObject, AuthoritiesReport>;
   'GET /v1/authorities/vote': Route<
     { readonly keys: string; readonly voter: string },
     AuthoritiesPlan
   >;
   'POST /v1/key': Route<{ readonly end?: boolean; readonly force?: boolean }, KeyChangeReport>;
-  'POST /v1/members': Route<{ readonly entries: readonly string[] }, Nothing>;
+  'POST /v1/members': Route<{ readonly entries: readonly string[] }, EmptyObject>;
 }
 
 /** The handlers of the routes for members and keys. */
@@ -30,7 +37,7 @@ export const members: Handlers<MemberRoutes> = {
   'GET /v1/members': {
     id: 'listMembers',
     summary: 'All members, with their roles and sponsors',
-    input: nothing,
+    input: emptyInput,
     run: (agent) => ok(agent.members()),
   },
   'GET /v1/members/revocation': {
@@ -42,7 +49,7 @@ export const members: Handlers<MemberRoutes> = {
   'GET /v1/authorities': {
     id: 'listAuthorities',
     summary: 'The authority keys',
-    input: nothing,
+    input: emptyInput,
     run: (agent) => ok(agent.authorities()),
   },
   'GET /v1/authorities/vote': {
@@ -62,7 +69,7 @@ export const members: Handlers<MemberRoutes> = {
     summary: 'Publish signed entries about members, pools or disputes',
     input: z.strictObject({ entries: z.array(base64).min(1).max(1000) }),
     run(agent, { entries }) {
-      const published = agent.publishMembership(entries.map(bytesOf));
+      const published = agent.publishMembership(entries.map(fromBase64));
       return published.ok ? ok({}) : published;
     },
   },

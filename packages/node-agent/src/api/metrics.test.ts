@@ -4,7 +4,7 @@ import type { SignedRecord } from '@hedgerow/core/entries';
 import { expect, test } from 'vitest';
 import type { AgentEvents } from '../agent/index.ts';
 import type { Status } from '../contract/status.ts';
-import { createMetrics, type Measured } from './metrics.ts';
+import { createMetrics, type MeasuredAgent } from './metrics.ts';
 import { testAgent } from './testAgent.ts';
 
 const events = new EventEmitter<AgentEvents>();
@@ -27,7 +27,7 @@ const agent = {
   ],
   on: events.on.bind(events),
   off: events.off.bind(events),
-} as unknown as Measured;
+} as unknown as MeasuredAgent;
 
 function grant(writer: string, owner: string): SignedRecord {
   return { writer, body: { kind: 'grant', owner } } as SignedRecord;

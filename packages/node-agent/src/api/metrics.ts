@@ -10,7 +10,7 @@ import { syncTimes } from '../support/timings.ts';
 import { eachInTurns } from '../support/turns.ts';
 
 /** The part of an agent that is measured. */
-export type Measured = Pick<
+export type MeasuredAgent = Pick<
   Agent,
   'status' | 'poolCounts' | 'map' | 'counts' | 'takeAdds' | 'podUse' | 'on' | 'off'
 >;
@@ -27,38 +27,38 @@ export interface Metrics {
  * The histogram buckets for the duration of an ADD, in seconds. An ADD takes a millisecond or two, or several seconds
  * if it waits for a block.
  */
-const addBuckets = [0.0005, 0.001, 0.002, 0.005, 0.01, 0.05, 0.1, 0.5, 1, 5];
+const addDurationBuckets = [0.0005, 0.001, 0.002, 0.005, 0.01, 0.05, 0.1, 0.5, 1, 5];
 /** How often the plugins' ADD timings are collected, so that they do not pile up when nothing scrapes the metrics. */
-const takeMs = 60_000;
+const collectIntervalMs = 60_000;
 
 /** Starts collecting metrics. `version` is the version of this program. */
-export function createMetrics(agent: Measured, version: string): Metrics {
+export function createMetrics(agent: MeasuredAgent, version: string): Metrics {
   const registry = new Registry();
   const sample: Sample = { status: agent.status(), counts: agent.counts(), pools: [] };
-  ofStatus(registry, sample, version);
-  ofSpace(registry, sample);
-  ofForeign(registry, sample);
-  ofCheckpoint(registry, sample);
-  ofCounts(registry, sample);
-  ofProcess(registry);
+  addStatusMetrics(registry, sample, version);
+  addSpaceMetrics(registry, sample);
+  addForeignMetrics(registry, sample);
+  addCheckpointMetrics(registry, sample);
+  addCounters(registry, sample);
+  addProcessMetrics(registry);
   const { status } = sample;
   const share = gauge(registry, 'pool_owned_ratio', 'Fraction of a pool that a node owns', [
     'pool',
   ]);
   const stopCounting = countGrants(registry, agent, status.member);
-  const stopTiming = timeWaits(registry);
-  const takeAdds = countAdds(registry, agent);
-  const timer = setInterval(takeAdds, takeMs).unref();
+  const stopTiming = observeDelays(registry);
+  const collectAdds = countAdds(registry, agent);
+  const timer = setInterval(collectAdds, collectIntervalMs).unref();
   return {
     contentType: registry.contentType,
     async text() {
       const pods = await podMetric(await agent.podUse());
-      await takeAdds();
+      await collectAdds();
       const pools = await agent.poolCounts();
       Object.assign(sample, { status: agent.status(), counts: agent.counts(), pools });
       for (const { name, shares } of agent.map().pools) {
-        const own = shares.find(({ member }) => member === status.member);
-        share.set({ pool: name }, own?.share ?? 0);
+        const ownShare = shares.find(({ member }) => member === status.member);
+        share.set({ pool: name }, ownShare?.share ?? 0);
       }
       return `${await registry.metrics()}\n${pods}`;
     },
@@ -90,106 +90,122 @@ function gauge<T extends string>(
     help,
     labelNames: [...labelNames],
     registers: [registry],
-    ...(collect === undefined ? {} : { collect: collecting(collect) }),
+    ...(collect === undefined ? {} : { collect: withReset(collect) }),
   });
 }
 
 /** Resets the gauge before each collection, so that stale series, such as a cleared waiting code, disappear. */
-function collecting<T extends string>(
+function withReset<T extends string>(
   collect: (gauge: Gauge<T>) => void,
 ): CollectFunction<Gauge<T>> {
-  return function again(this: Gauge<T>) {
+  return function resetAndCollect(this: Gauge<T>) {
     this.reset();
     collect(this);
   };
 }
 
-function ofStatus(registry: Registry, sample: Sample, version: string): void {
+function addStatusMetrics(registry: Registry, sample: Sample, version: string): void {
   const states = ['joining', 'ready', 'isolated', 'quarantined', 'leaving'] as const;
   gauge(
     registry,
     'info',
     'Always 1; the labels identify this agent',
     ['version', 'member', 'name'],
-    (it) => it.set({ version, member: sample.status.member, name: sample.status.name }, 1),
+    (metric) => metric.set({ version, member: sample.status.member, name: sample.status.name }, 1),
   );
-  gauge(registry, 'state', '1 for the current state of the node', ['state'], (it) => {
-    for (const state of states) it.set({ state }, sample.status.state === state ? 1 : 0);
+  gauge(registry, 'state', '1 for the current state of the node', ['state'], (metric) => {
+    for (const state of states) metric.set({ state }, sample.status.state === state ? 1 : 0);
   });
-  gauge(registry, 'pool_blocks', 'Open blocks on this node', ['pool'], (it) => {
+  gauge(registry, 'pool_blocks', 'Open blocks on this node', ['pool'], (metric) => {
     for (const { name: pool, holdings } of sample.status.pools) {
-      it.set({ pool }, holdings.filter(({ use }) => use === 'committed').length);
+      metric.set({ pool }, holdings.filter(({ use }) => use === 'committed').length);
     }
   });
-  gauge(registry, 'fenced_addresses', 'Addresses fenced by a migration', ['pool'], (it) => {
+  gauge(registry, 'fenced_addresses', 'Addresses fenced by a migration', ['pool'], (metric) => {
     const { pools, migrations = [] } = sample.status;
     for (const { name: pool } of pools) {
-      it.set({ pool }, migrations.find((each) => each.pool === pool)?.fencedAddresses ?? 0);
+      metric.set({ pool }, migrations.find((each) => each.pool === pool)?.fencedAddresses ?? 0);
     }
   });
-  gauge(registry, 'members', 'Cluster members, including this node', ['heard'], (it) => {
+  gauge(registry, 'members', 'Cluster members, including this node', ['heard'], (metric) => {
     const members = sample.status.peers.filter(({ gone }) => gone !== true);
     const connectedCount = members.filter(({ connected }) => connected).length;
-    const apart = members.filter((peer) => peer.apart === true).length;
-    it.set({ heard: 'yes' }, connectedCount + 1);
-    it.set({ heard: 'no' }, members.length - connectedCount - apart);
-    it.set({ heard: 'apart' }, apart);
+    const indirectCount = members.filter((peer) => peer.apart === true).length;
+    metric.set({ heard: 'yes' }, connectedCount + 1);
+    metric.set({ heard: 'no' }, members.length - connectedCount - indirectCount);
+    metric.set({ heard: 'apart' }, indirectCount);
   });
-  gauge(registry, 'guardians', 'Guardians of this node', ['reachable'], (it) => {
+  gauge(registry, 'guardians', 'Guardians of this node', ['reachable'], (metric) => {
     const { members, reachable } = sample.status.guardians;
-    it.set({ reachable: 'yes' }, reachable);
-    it.set({ reachable: 'no' }, Math.max(0, members.length - reachable));
+    metric.set({ reachable: 'yes' }, reachable);
+    metric.set({ reachable: 'no' }, Math.max(0, members.length - reachable));
   });
-  const codes = (all: readonly { readonly code: string }[], it: Gauge<'code'>): void => {
-    for (const { code } of all) it.inc({ code });
+  const countCodes = (all: readonly { readonly code: string }[], metric: Gauge<'code'>): void => {
+    for (const { code } of all) metric.inc({ code });
   };
-  gauge(registry, 'alarms', 'Active alarms', ['code'], (it) => codes(sample.status.alarms, it));
-  gauge(registry, 'waiting', 'Active waiting codes; `route` counts failed routes', ['code'], (it) =>
-    codes(sample.status.waiting, it),
+  gauge(registry, 'alarms', 'Active alarms', ['code'], (metric) =>
+    countCodes(sample.status.alarms, metric),
+  );
+  gauge(
+    registry,
+    'waiting',
+    'Active waiting codes; `route` counts failed routes',
+    ['code'],
+    (metric) => countCodes(sample.status.waiting, metric),
   );
 }
 
-function ofSpace(registry: Registry, sample: Sample): void {
-  gauge(registry, 'pool_addresses', 'Addresses of this node', ['pool', 'use'], (it) => {
-    for (const own of sample.pools)
+function addSpaceMetrics(registry: Registry, sample: Sample): void {
+  gauge(registry, 'pool_addresses', 'Addresses of this node', ['pool', 'use'], (metric) => {
+    for (const counts of sample.pools)
       for (const use of ['used', 'free', 'reserve', 'static', 'withheld'] as const)
-        it.set({ pool: own.pool, use }, own[use]);
+        metric.set({ pool: counts.pool, use }, counts[use]);
   });
-  gauge(registry, 'durable_addresses', 'Durable addresses', ['pool'], (it) => {
+  gauge(registry, 'durable_addresses', 'Durable addresses', ['pool'], (metric) => {
     for (const { name, durableAddresses = 0 } of sample.status.pools)
-      it.set({ pool: name }, durableAddresses);
+      metric.set({ pool: name }, durableAddresses);
     for (const { name, names } of sample.status.sharedNames?.pools ?? [])
-      it.set({ pool: name }, names);
+      metric.set({ pool: name }, names);
   });
   const help = 'Addresses that this node may allocate automatically, free or in use';
-  gauge(registry, 'pool_capacity_addresses', help, ['pool'], (it) => {
-    for (const { pool, capacity } of sample.pools) it.set({ pool }, capacity);
+  gauge(registry, 'pool_capacity_addresses', help, ['pool'], (metric) => {
+    for (const { pool, capacity } of sample.pools) metric.set({ pool }, capacity);
   });
 }
 
-function ofForeign(registry: Registry, sample: Sample): void {
+function addForeignMetrics(registry: Registry, sample: Sample): void {
   const help = 'Addresses of this node that other machines use';
-  gauge(registry, 'foreign_addresses', help, ['pool', 'conflict'], (it) => {
+  gauge(registry, 'foreign_addresses', help, ['pool', 'conflict'], (metric) => {
     const { pools, foreign = [] } = sample.status;
     for (const { name: pool } of pools)
-      for (const conflict of ['yes', 'no']) it.set({ pool, conflict }, 0);
+      for (const conflict of ['yes', 'no']) metric.set({ pool, conflict }, 0);
     for (const { pool, container } of foreign)
-      it.inc({ pool, conflict: container === undefined ? 'no' : 'yes' });
+      metric.inc({ pool, conflict: container === undefined ? 'no' : 'yes' });
   });
 }
 
-function ofCheckpoint(registry: Registry, sample: Sample): void {
-  const of = (name: string, help: string, field: 'generation' | 'entries' | 'isOverdue'): void => {
-    gauge(registry, name, help, [], (it) => it.set(Number(sample.status.checkpoint?.[field] ?? 0)));
+function addCheckpointMetrics(registry: Registry, sample: Sample): void {
+  const addGauge = (
+    name: string,
+    help: string,
+    field: 'generation' | 'entries' | 'isOverdue',
+  ): void => {
+    gauge(registry, name, help, [], (metric) =>
+      metric.set(Number(sample.status.checkpoint?.[field] ?? 0)),
+    );
   };
-  of('checkpoint_generation', 'Generation of the checkpoint; 0 before the first', 'generation');
-  of('checkpoint_entries', 'Log entries that the next checkpoint replaces', 'entries');
-  of('checkpoint_overdue', '1 while a checkpoint is overdue', 'isOverdue');
+  addGauge(
+    'checkpoint_generation',
+    'Generation of the checkpoint; 0 before the first',
+    'generation',
+  );
+  addGauge('checkpoint_entries', 'Log entries that the next checkpoint replaces', 'entries');
+  addGauge('checkpoint_overdue', '1 while a checkpoint is overdue', 'isOverdue');
 }
 
 /** Exports the counters that the agent keeps itself, by copying their values at each scrape. */
-function ofCounts(registry: Registry, sample: Sample): void {
-  const total = (name: string, help: string, read: (counts: Counts) => Total): void => {
+function addCounters(registry: Registry, sample: Sample): void {
+  const addTotal = (name: string, help: string, read: (counts: Counts) => Total): void => {
     new Counter({
       name: prefix + name,
       help,
@@ -203,21 +219,29 @@ function ofCounts(registry: Registry, sample: Sample): void {
       },
     });
   };
-  total('register_writes_total', 'Writes to the register of this node', (it) => it.registerWrites);
-  total('messages_total', 'Messages between members, including gossip', (it) => it.messages);
-  total(
+  addTotal(
+    'register_writes_total',
+    'Writes to the register of this node',
+    (metric) => metric.registerWrites,
+  );
+  addTotal(
+    'messages_total',
+    'Messages between members, including gossip',
+    (metric) => metric.messages,
+  );
+  addTotal(
     'message_bytes_total',
     'Bytes of messages between members, without transport overhead',
-    (it) => it.bytes,
+    (metric) => metric.bytes,
   );
 }
 
 type Total = number | Counts['messages'];
 
-function ofProcess(registry: Registry): void {
-  const named = { registers: [registry] };
+function addProcessMetrics(registry: Registry): void {
+  const common = { registers: [registry] };
   new Gauge({
-    ...named,
+    ...common,
     name: 'process_resident_memory_bytes',
     help: 'Resident memory size in bytes.',
     collect() {
@@ -225,7 +249,7 @@ function ofProcess(registry: Registry): void {
     },
   });
   new Counter({
-    ...named,
+    ...common,
     name: 'process_cpu_seconds_total',
     help: 'Total user and system CPU time spent in seconds.',
     collect() {
@@ -235,30 +259,30 @@ function ofProcess(registry: Registry): void {
     },
   });
   new Gauge({
-    ...named,
+    ...common,
     name: 'process_start_time_seconds',
     help: 'Start time of the process since unix epoch in seconds.',
   }).set(performance.timeOrigin / 1000);
 }
 
 /** Registers the histograms of sync time and event-loop delay. Returns the function that stops filling them. */
-function timeWaits(registry: Registry): () => void {
+function observeDelays(registry: Registry): () => void {
   const buckets = [0.001, 0.005, 0.01, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10];
   const kinds = [
     ['disk_sync_duration_seconds', 'Duration of syncs of the state database', syncTimes],
     ['event_loop_delay_seconds', 'Delay of the event loop, sampled once a second', loopDelays],
   ] as const;
-  const stops = kinds.map(([name, help, timings]) => {
+  const stopFunctions = kinds.map(([name, help, timings]) => {
     const histogram = new Histogram({ name: prefix + name, help, buckets, registers: [registry] });
     return timings.watch((ms) => histogram.observe(ms / 1000));
   });
   return () => {
-    for (const stop of stops) stop();
+    for (const stop of stopFunctions) stop();
   };
 }
 
 /** Counts grants to and from this node. Returns the function that stops counting. */
-function countGrants(registry: Registry, agent: Measured, self: string): () => void {
+function countGrants(registry: Registry, agent: MeasuredAgent, self: string): () => void {
   const grants = new Counter({
     name: `${prefix}grants_total`,
     help: 'Prefixes that this node granted to or accepted from other nodes',
@@ -281,22 +305,22 @@ function countGrants(registry: Registry, agent: Measured, self: string): () => v
  * Registers the histogram of ADD durations. Returns the function that adds the timings that plugins have recorded since
  * its last call.
  */
-function countAdds(registry: Registry, agent: Measured): () => Promise<void> {
+function countAdds(registry: Registry, agent: MeasuredAgent): () => Promise<void> {
   const durations = new Histogram({
     name: `${prefix}add_duration_seconds`,
     help: 'Duration of CNI ADDs and Docker address requests; outcome none: the container got no address',
     labelNames: ['outcome'],
-    buckets: addBuckets,
+    buckets: addDurationBuckets,
     registers: [registry],
   });
   // Start both series at zero: Prometheus's increase() misses the first event of a series that begins with it.
   for (const outcome of ['given', 'none']) durations.zero({ outcome });
-  const take = (): Promise<void> =>
+  const collectAdds = (): Promise<void> =>
     eachInTurns(agent.takeAdds(), ({ isGiven, ms }) =>
       durations.observe({ outcome: isGiven ? 'given' : 'none' }, ms / 1000),
     );
-  detach(take());
-  return take;
+  detach(collectAdds());
+  return collectAdds;
 }
 
 const name = 'hedgerow_pod_addresses';
@@ -317,5 +341,5 @@ async function podMetric(uses: readonly PodUse[]): Promise<string> {
 }
 
 function quoted(value: string): string {
-  return `"${value.replace(/[\\"\n]/g, (sign) => (sign === '\n' ? '\\n' : `\\${sign}`))}"`;
+  return `"${value.replace(/[\\"\n]/g, (character) => (character === '\n' ? '\\n' : `\\${character}`))}"`;
 }

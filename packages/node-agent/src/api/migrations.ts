@@ -2,7 +2,7 @@
 import { ok } from '@hedgerow/core';
 import * as z from 'zod';
 import type { MigrationReport, MigrationStep } from '../contract/migrations.ts';
-import { type Handlers, type Nothing, nothing, type Route } from './operation.ts';
+import { type EmptyObject, emptyInput, type Handlers, type Route } from './operation.ts';
 
 const pool = z.string().min(1).max(63);
 const list = z.array(z.string().min(2).max(64));
@@ -30,7 +30,7 @@ const stepSchema: z.ZodType<MigrationStep> = z.discriminatedUnion('step', [
 
 /** The routes for migrations. */
 export interface MigrationRoutes {
-  'GET /v1/migrations': Route<Nothing, readonly MigrationReport[]>;
+  'GET /v1/migrations': Route<EmptyObject, readonly MigrationReport[]>;
   'POST /v1/migrations': Route<MigrationStep, MigrationReport>;
 }
 
@@ -39,7 +39,7 @@ export const migrations: Handlers<MigrationRoutes> = {
   'GET /v1/migrations': {
     id: 'listMigrations',
     summary: "Each pool's latest migration: what is fenced, and why",
-    input: nothing,
+    input: emptyInput,
     run: (agent) => ok(agent.migrations()),
   },
   'POST /v1/migrations': {

@@ -10,10 +10,10 @@ export interface Route<Input, Output> {
 }
 
 /** An input or an output without fields. */
-export type Nothing = Readonly<Record<string, never>>;
+export type EmptyObject = Readonly<Record<string, never>>;
 
-/** The schema of `Nothing`. */
-export const nothing: z.ZodType<Nothing> = z.strictObject({});
+/** The schema of `EmptyObject`. */
+export const emptyInput: z.ZodType<EmptyObject> = z.strictObject({});
 
 /** How the agent serves a route. */
 interface Handler<Input, Output> {
@@ -60,6 +60,6 @@ export const base64: z.ZodType<string> = z.base64().max(8192);
 export type Encoded<T> = Omit<T, 'signature'> & { readonly signature: string };
 
 /** Decodes a base64 string. */
-export function bytesOf(text: string): Uint8Array {
+export function fromBase64(text: string): Uint8Array {
   return Uint8Array.from(Buffer.from(text, 'base64'));
 }

@@ -2,11 +2,11 @@
 import { ok } from '@hedgerow/core';
 import * as z from 'zod';
 import type { AdditionPlan, GrowthPlan, PoolPlan, PoolReport } from '../contract/pools.ts';
-import { type Handlers, type Nothing, nothing, type Route } from './operation.ts';
+import { type EmptyObject, emptyInput, type Handlers, type Route } from './operation.ts';
 
 /** The routes for pools. */
 export interface PoolRoutes {
-  'GET /v1/pools': Route<Nothing, readonly PoolReport[]>;
+  'GET /v1/pools': Route<EmptyObject, readonly PoolReport[]>;
   'GET /v1/pools/change': Route<
     { readonly pool: string; readonly set: string; readonly writer: string },
     PoolPlan
@@ -23,7 +23,7 @@ export const pools: Handlers<PoolRoutes> = {
   'GET /v1/pools': {
     id: 'listPools',
     summary: 'Pool properties, and local allocations that the pools no longer allow',
-    input: nothing,
+    input: emptyInput,
     run: (agent) => ok(agent.pools()),
   },
   'GET /v1/pools/change': {

@@ -16,7 +16,7 @@ const maxImportBytes = 2 * maxAddressListBytes;
 const maxParsedBytes = 2 * 1024 * 1024;
 
 /** A parsed body, or the HTTP status and the reason for its rejection. */
-type Read = Pick<Exchange, 'body' | 'file'> | (Refusal & { readonly status: number });
+type BodyResult = Pick<RequestContext, 'body' | 'file'> | (Refusal & { readonly status: number });
 
 /**
  * Matches the paths that answer all invalid input with status 400. Older paths keep the statuses and codes of earlier
@@ -54,7 +54,11 @@ function hasUnknownType(request: IncomingMessage): boolean {
 }
 
 /** Reads a request body: JSON as its value, and plain text as a string. Rejects if the client disconnects first. */
-async function readBody(request: IncomingMessage, path: string, maxBytes: number): Promise<Read> {
+async function readBody(
+  request: IncomingMessage,
+  path: string,
+  maxBytes: number,
+): Promise<BodyResult> {
   if (hasUnknownType(request)) return rejections.type;
   const type = mediaType(request);
   if (type === undefined) return { body: undefined };
@@ -68,14 +72,14 @@ async function readBody(request: IncomingMessage, path: string, maxBytes: number
     chunks.push(chunk);
   }
   const body = Buffer.concat(chunks.splice(0));
-  if (bytes > maxParsedBytes) return type === 'text/plain' ? notJson : parseAroundFile(body);
+  if (bytes > maxParsedBytes) return type === 'text/plain' ? notJson : parseFileBody(body);
   const text = body.toString();
-  const read = type === 'text/plain' ? { body: text } : parseJson(text);
-  const isInvalid = 'status' in read || !isUtf8(body);
-  return isInvalid && strictPaths.test(path) ? notJson : read;
+  const parsed = type === 'text/plain' ? { body: text } : parseJson(text);
+  const isInvalid = 'status' in parsed || !isUtf8(body);
+  return isInvalid && strictPaths.test(path) ? notJson : parsed;
 }
 
-function parseAroundFile(body: Buffer): Read {
+function parseFileBody(body: Buffer): BodyResult {
   if (!isUtf8(body)) return notJson;
   try {
     const split = splitFileBody(body, maxBodyBytes);
@@ -86,7 +90,7 @@ function parseAroundFile(body: Buffer): Read {
   }
 }
 
-function parseJson(text: string): Read {
+function parseJson(text: string): BodyResult {
   if (text === '') return rejections.empty;
   try {
     return { body: JSON.parse(text.replace(/^\ufeff/, ''), withoutPrototypes) };
@@ -103,7 +107,7 @@ function withoutPrototypes(key: string, value: unknown): unknown {
 }
 
 /** A request that matched a route, and its response. */
-export interface Exchange {
+export interface RequestContext {
   readonly request: IncomingMessage;
   readonly response: ServerResponse;
   readonly query: ParsedUrlQuery;
@@ -114,13 +118,13 @@ export interface Exchange {
 }
 
 /** Answers the requests of one route. If it throws, the client gets status 500. */
-type Responder = (exchange: Exchange) => void | Promise<void>;
+type Responder = (context: RequestContext) => void | Promise<void>;
 
 /** A table of routes. A GET route also answers HEAD. */
 export class Router {
   /** The responder of each route, keyed by `METHOD /path`. */
   readonly routes: Map<string, Responder> = new Map();
-  readonly #open = new Set<ServerResponse>();
+  readonly #openResponses = new Set<ServerResponse>();
   #isClosed = false;
 
   /** The request listener of a server. */
@@ -130,8 +134,8 @@ export class Router {
       send(response, 503, 'application/json', httpError(503, 'Service Unavailable'));
       return;
     }
-    this.#open.add(response);
-    response.once('close', () => this.#open.delete(response));
+    this.#openResponses.add(response);
+    response.once('close', () => this.#openResponses.delete(response));
     this.#answer(request, response).catch((error: Partial<Refusal> | undefined) => {
       const { code = 'internal', message = 'failed' } = error ?? {};
       if (response.headersSent) response.destroy();
@@ -142,7 +146,7 @@ export class Router {
   /** Ends all streams and refuses new requests. A request in progress is answered, and then its connection is closed. */
   close(): void {
     this.#isClosed = true;
-    for (const response of this.#open) {
+    for (const response of this.#openResponses) {
       if (response.headersSent) response.end();
       else response.setHeader('connection', 'close');
     }
@@ -151,8 +155,8 @@ export class Router {
   async #answer(request: IncomingMessage, response: ServerResponse): Promise<void> {
     const { method, url = '' } = request;
     // Skip any scheme and host, because a client that treats the socket as a proxy sends a whole URL.
-    const [, written = '', search = ''] = /^(?:https?:\/\/[^/]*)?([^?#]*).?(.*)/.exec(url) ?? [];
-    const path = decoded(written);
+    const [, rawPath = '', search = ''] = /^(?:https?:\/\/[^/]*)?([^?#]*).?(.*)/.exec(url) ?? [];
+    const path = decodePath(rawPath);
     if (path === undefined) {
       const message = `'${url}' is not a valid url component`;
       return send(response, 400, 'application/json', httpError(400, message, 'FST_ERR_BAD_URL'));
@@ -160,13 +164,13 @@ export class Router {
     const respond = this.routes.get(`${method === 'HEAD' ? 'GET' : method} ${path}`);
     const hasBody = method === 'POST' && (respond !== undefined || !hasUnknownType(request));
     const maxBytes = respond !== undefined && path === importPath ? maxImportBytes : maxBodyBytes;
-    const read = hasBody ? await readBody(request, path, maxBytes) : { body: undefined };
-    if ('status' in read) {
+    const parsed = hasBody ? await readBody(request, path, maxBytes) : { body: undefined };
+    if ('status' in parsed) {
       response.setHeader('connection', 'close');
-      return sendError(response, read.status, read);
+      return sendError(response, parsed.status, parsed);
     }
     if (respond !== undefined)
-      return respond({ request, response, query: parseQuery(search), ...read });
+      return respond({ request, response, query: parseQuery(search), ...parsed });
     const message = `There is no ${method} ${url}. See /openapi.json.`;
     sendError(response, 404, { code: 'not-found', message });
   }
@@ -191,7 +195,7 @@ export function rejectClient({ code = '' }: NodeJS.ErrnoException, socket: Duple
   socket.destroy();
 }
 
-function decoded(path: string): string | undefined {
+function decodePath(path: string): string | undefined {
   try {
     return decodeURI(path);
   } catch {
@@ -226,21 +230,21 @@ export function sendError(response: ServerResponse, status: number, error: Refus
 // Server-sent events, as browsers read them: https://html.spec.whatwg.org/multipage/server-sent-events.html
 
 /** Sends one server-sent event. `name` and `id` become its fields `event` and `id`. */
-type Send = (data: unknown, about?: { readonly name?: string; readonly id?: number }) => void;
+type Send = (data: unknown, meta?: { readonly name?: string; readonly id?: number }) => void;
 
 /** The interval of keep-alive comments, which show proxies and clients that the stream is alive. */
-const pulseMs = 15_000;
+const keepAliveIntervalMs = 15_000;
 /** A client that falls behind by this many bytes, beyond the initial backlog, is disconnected. It may reconnect. */
-const maxUnread = 1024 * 1024;
+const maxUnreadBytes = 1024 * 1024;
 
 /**
- * Serves an event stream at `path` until the client disconnects or the server closes. `begin` sends past events,
+ * Serves an event stream at `path` until the client disconnects or the server closes. `subscribe` sends past events,
  * subscribes to new ones, and returns the function that unsubscribes.
  */
 export function addStream(
   router: Router,
   path: string,
-  begin: (query: ParsedUrlQuery, send: Send) => () => void,
+  subscribe: (query: ParsedUrlQuery, send: Send) => () => void,
 ): void {
   router.routes.set(`GET ${path}`, ({ response, query }) => {
     response.writeHead(200, { 'content-type': 'text/event-stream', 'cache-control': 'no-store' });
@@ -250,15 +254,15 @@ export function addStream(
     };
     write(':\n\n');
     let maxBuffered = Number.POSITIVE_INFINITY;
-    const stop = begin(query, (data, { name, id } = {}) => {
+    const stop = subscribe(query, (data, { name, id } = {}) => {
       const head = `${id === undefined ? '' : `id: ${id}\n`}${name === undefined ? '' : `event: ${name}\n`}`;
       if (response.writableLength > maxBuffered) response.destroy();
       else write(`${head}data: ${JSON.stringify(data)}\n\n`);
     });
-    maxBuffered = response.writableLength + maxUnread;
-    const pulse = setInterval(write, pulseMs, ':\n\n').unref();
+    maxBuffered = response.writableLength + maxUnreadBytes;
+    const keepAlive = setInterval(write, keepAliveIntervalMs, ':\n\n').unref();
     response.once('close', () => {
-      clearInterval(pulse);
+      clearInterval(keepAlive);
       stop();
     });
   });

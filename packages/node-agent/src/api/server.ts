@@ -9,8 +9,8 @@ import { addJournalStream } from './journal.ts';
 import type { Operation } from './operation.ts';
 import { operations } from './operations.ts';
 import {
-  type Exchange,
   jsonType,
+  type RequestContext,
   Router,
   rejectClient,
   send,
@@ -88,25 +88,25 @@ export function createApi(agent: AgentHandle): Router {
 export function addOperations(
   router: Router,
   agent: AgentHandle,
-  offered: readonly Operation[],
+  served: readonly Operation[],
 ): void {
-  for (const operation of offered) {
+  for (const operation of served) {
     const { method, path } = operation;
-    router.routes.set(`${method} ${path}`, (exchange) => perform(operation, agent, exchange));
+    router.routes.set(`${method} ${path}`, (context) => runOperation(operation, agent, context));
   }
 }
 
-async function perform(
+async function runOperation(
   operation: Operation,
   agent: AgentHandle,
-  { request, response, query, body, file }: Exchange,
+  { request, response, query, body, file }: RequestContext,
 ): Promise<void> {
   const isGet = operation.method === 'GET';
   const input = operation.input.safeParse(isGet ? query : (body ?? {}), { error: issueText });
   if (!input.success) {
     const issue = input.error.issues[0];
-    const where = issue?.path.join('.') || 'the input';
-    return sendError(response, 400, { code: 'input', message: `${where}: ${issue?.message}.` });
+    const fieldPath = issue?.path.join('.') || 'the input';
+    return sendError(response, 400, { code: 'input', message: `${fieldPath}: ${issue?.message}.` });
   }
   if (!isGet && (await hasDisconnected(request.socket))) return;
   const connection = new AbortController();

@@ -5,10 +5,10 @@ import { ok, type Result, refuse } from '@hedgerow/core';
 import { reportBug } from '../support/bugs.ts';
 import { answers } from '../support/sockets.ts';
 
-/** Removes a stale socket. If a process still listens on it, refuses with `already-running` and the message `taken`. */
+/** Removes a stale socket. If a process still listens on it, refuses with `already-running` and the message `inUseMessage`. */
 export async function clearSocket(
   path: string,
-  taken = `Another agent already serves ${path}. Stop it first, or give this one its own --run directory.`,
+  inUseMessage = `Another agent already serves ${path}. Stop it first, or give this one its own --run directory.`,
 ): Promise<Result<true>> {
   // An inaccessible path looks absent here; the later attempt to listen reports that error.
   if (!existsSync(path)) return ok(true);
@@ -17,7 +17,7 @@ export async function clearSocket(
       'socket',
       `${path} exists and is not a socket. Nothing was changed. Remove it, or use another path.`,
     );
-  if (await answers(path)) return refuse('already-running', taken);
+  if (await answers(path)) return refuse('already-running', inUseMessage);
   try {
     unlinkSync(path);
     return ok(true);

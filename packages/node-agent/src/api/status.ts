@@ -10,19 +10,19 @@ import type {
   NodeRoutes,
   Status,
 } from '../contract/status.ts';
-import { type Handlers, type Nothing, nothing, type Route } from './operation.ts';
+import { type EmptyObject, emptyInput, type Handlers, type Route } from './operation.ts';
 
-const whichPool = z.strictObject({ pool: z.string().min(1).max(63).optional() });
-const whichMember = z.strictObject({ member: z.string().min(1).max(64) });
+const poolInput = z.strictObject({ pool: z.string().min(1).max(63).optional() });
+const memberInput = z.strictObject({ member: z.string().min(1).max(64) });
 
 /** The routes for reports. */
 export interface StatusRoutes {
-  'GET /v1/status': Route<Nothing, Status>;
-  'GET /v1/nodes': Route<Nothing, readonly NodeReport[]>;
+  'GET /v1/status': Route<EmptyObject, Status>;
+  'GET /v1/nodes': Route<EmptyObject, readonly NodeReport[]>;
   'GET /v1/node/alarms': Route<{ readonly member: string }, readonly NodeAlarm[]>;
   'GET /v1/node/routes': Route<{ readonly member: string }, NodeRoutes>;
   'GET /v1/node/health': Route<{ readonly member: string }, NodeHealth>;
-  'GET /v1/names': Route<Nothing, readonly DnsName[]>;
+  'GET /v1/names': Route<EmptyObject, readonly DnsName[]>;
   'GET /v1/map': Route<{ readonly pool?: string | undefined }, MapReport>;
 }
 
@@ -31,19 +31,19 @@ export const status: Handlers<StatusRoutes> = {
   'GET /v1/status': {
     id: 'getStatus',
     summary: "This node's pools, blocks, peers, alarms and waiting codes",
-    input: nothing,
+    input: emptyInput,
     run: (agent) => ok(agent.status()),
   },
   'GET /v1/nodes': {
     id: 'listNodes',
     summary: 'All members, with the space that they own and use; queries the connected ones',
-    input: nothing,
+    input: emptyInput,
     run: async (agent) => ok(await agent.nodes()),
   },
   'GET /v1/node/alarms': {
     id: 'getNodeAlarms',
     summary: 'The alarms of the member with this id; queries that member',
-    input: whichMember,
+    input: memberInput,
     async run(agent, { member }) {
       const alarms = await agent.askAlarms(member);
       if (alarms !== undefined) return ok(alarms);
@@ -56,34 +56,34 @@ export const status: Handlers<StatusRoutes> = {
   'GET /v1/node/routes': {
     id: 'getNodeRoutes',
     summary: 'How the member with this id routes; queries that member',
-    input: whichMember,
+    input: memberInput,
     async run(agent, { member }) {
       const routes = await agent.askRoutes(member);
-      const why = `${member} is not a connected host's id, or its agent is too old. Run "hedgerow doctor" on that host.`;
-      return routes === undefined ? refuse('no-answer', why) : ok(routes);
+      const message = `${member} is not a connected host's id, or its agent is too old. Run "hedgerow doctor" on that host.`;
+      return routes === undefined ? refuse('no-answer', message) : ok(routes);
     },
   },
   'GET /v1/node/health': {
     id: 'getNodeHealth',
     summary:
       'Whether containers can start and talk on the member with this id; queries that member',
-    input: whichMember,
+    input: memberInput,
     async run(agent, { member }) {
       const health = await agent.askHealth(member);
-      const why = `${member} is not a reachable host's id, or its agent is too old. Run "hedgerow doctor" on that host.`;
-      return health === undefined ? refuse('no-answer', why) : ok(health);
+      const message = `${member} is not a reachable host's id, or its agent is too old. Run "hedgerow doctor" on that host.`;
+      return health === undefined ? refuse('no-answer', message) : ok(health);
     },
   },
   'GET /v1/names': {
     id: 'listDnsNames',
     summary: 'The DNS names of containers, with their addresses and hosts',
-    input: nothing,
+    input: emptyInput,
     run: (agent) => ok(agent.dnsNames()),
   },
   'GET /v1/map': {
     id: 'getMap',
     summary: "This node's ownership view",
-    input: whichPool,
+    input: poolInput,
     run(agent, { pool }) {
       const report = agent.map(pool);
       if (pool === undefined || report.pools.length > 0) return ok(report);

@@ -49,7 +49,7 @@ const holder: AddressHolder = {
   netnsState: 'gone',
 };
 
-const forgotten: ForgetReport = {
+const forgetReport: ForgetReport = {
   member: '12D3b',
   name: 'birch',
   isGone: false,
@@ -62,20 +62,20 @@ const forgotten: ForgetReport = {
   heir: { member: '12D3a', name: 'alder' },
 };
 
-const birch = { member: '12D3b', name: 'birch' };
+const peerBirch = { member: '12D3b', name: 'birch' };
 
 const token: TokenReport = {
   id: '12D3t',
   role: 'member',
   expiresAt: '2026-01-01T00:00:00.000Z',
   state: 'open',
-  joined: [birch],
+  joined: [peerBirch],
   acceptedBy: ['12D3a'],
 };
 
 const loss: LossReport = { lost: [{ pool: 'default', prefix: '10.0.0.0/26', lost: 'block' }] };
 
-const lan: PoolReport = {
+const lanPool: PoolReport = {
   name: 'lan',
   prefix: '192.0.2.0/24',
   blockLength: 28,
@@ -138,10 +138,10 @@ export const testAgent: AgentHandle = {
   listAddresses: async () => testAgent.addresses(),
   showAddress: (address) =>
     address === '10.0.0.66' ? refuse('address', 'that is none') : ok({ address }),
-  showClusterAddress: async (address) => ok({ address, holder, reportedBy: birch.member }),
+  showClusterAddress: async (address) => ok({ address, holder, reportedBy: peerBirch.member }),
   findDuplicates: async () => ok({ duplicates: [], compared: 2, missing: [] }),
   listClusterAddresses: async () =>
-    ok({ addresses: [], missing: [{ ...birch, reason: 'too-old' }] }),
+    ok({ addresses: [], missing: [{ ...peerBirch, reason: 'too-old' }] }),
   poolTotals: async () => ok([]),
   showBlock: (block) =>
     ok({ pool: 'default', block, addresses: [{ address: '10.0.0.9', state: 'resting' }] }),
@@ -169,12 +169,12 @@ export const testAgent: AgentHandle = {
   acceptLoss: async () => ok(loss),
   planRemoval: () => ok({ steps: [], withoutQuorum: [], unknown: [] }),
   aboutForget: (member) =>
-    member === 'self' ? refuse('self', 'that is us') : ok({ ...forgotten, member }),
+    member === 'self' ? refuse('self', 'that is us') : ok({ ...forgetReport, member }),
   forget: (member, options) => {
     const { now = false, unsafe } = typeof options === 'object' ? options : {};
     if (member === 'self') return refuse('self', 'that is us');
     return ok({
-      ...forgotten,
+      ...forgetReport,
       member,
       isGone: now,
       name: unsafe?.orders.map((order) => order.member).join() ?? '',
@@ -185,7 +185,7 @@ export const testAgent: AgentHandle = {
   orderDrains: () => ok({ draining: [], deleted: [] }),
   drains: () => ({ draining: [], deleted: [] }),
   orderLeave: async (member) =>
-    member === 'self' ? refuse('self', 'that is us') : ok({ ...birch, member }),
+    member === 'self' ? refuse('self', 'that is us') : ok({ ...peerBirch, member }),
   createToken: (input: TokenWish | number = {}, prepared?: Prepared) => {
     const { ttlMs = 86_400_000, ...options } = typeof input === 'number' ? { ttlMs: input } : input;
     if (ttlMs < 60_000) return refuse('storage-full', 'no room');
@@ -199,13 +199,13 @@ export const testAgent: AgentHandle = {
     id === token.id ? ok({ ...token, state: 'revoked' }) : refuse('unknown-token', 'there is none'),
   members: () => [
     { member: '12D3a', name: 'alder', role: 'operator', connected: true, isGone: false },
-    { ...birch, role: 'member', connected: false, isGone: false, by: '12D3a', byName: 'alder' },
+    { ...peerBirch, role: 'member', connected: false, isGone: false, by: '12D3a', byName: 'alder' },
   ],
   planRevocation: (member) =>
     member === 'self'
       ? refuse('self', 'that is us')
       : ok({
-          ...birch,
+          ...peerBirch,
           admitted: [],
           admissions: [],
           revocation: { network: 'sha256:00', member, sequence: 1 },
@@ -223,7 +223,7 @@ export const testAgent: AgentHandle = {
           properties: [change],
           rulings: [resolution],
         }),
-  pools: () => [lan],
+  pools: () => [lanPool],
   migrations: () => [],
   migrate: async ({ pool }) =>
     ok({
@@ -236,21 +236,21 @@ export const testAgent: AgentHandle = {
       members: [],
     }),
   planPool: (name) =>
-    name === lan.name
-      ? ok({ change, before: lan, after: { ...lan, routes: 'none' }, warnings: ['look'] })
+    name === lanPool.name
+      ? ok({ change, before: lanPool, after: { ...lanPool, routes: 'none' }, warnings: ['look'] })
       : refuse('unknown-pool', 'there is none'),
   planGrowth: (name, prefix) =>
     ok({
       addition: {
         network: 'sha256:00',
         sequence: 1,
-        pool: { name, prefix, blockLength: lan.blockLength, subnet: 'pool' },
-        grows: lan.prefix,
+        pool: { name, prefix, blockLength: lanPool.blockLength, subnet: 'pool' },
+        grows: lanPool.prefix,
       },
       isAsked: false,
       waits: 'for alder',
-      before: lan,
-      after: { ...lan, prefix, grownFrom: [lan.prefix] },
+      before: lanPool,
+      after: { ...lanPool, prefix, grownFrom: [lanPool.prefix] },
       warnings: [],
     }),
   planAddition: (spec) =>
@@ -267,16 +267,16 @@ export const testAgent: AgentHandle = {
         }),
   disputes: () => ({
     disputes: [
-      { pool: 'lan', prefix: '192.0.2.0/28', signer: birch, taken: [birch], alsoGiven: [] },
+      { pool: 'lan', prefix: '192.0.2.0/28', signer: peerBirch, taken: [peerBirch], alsoGiven: [] },
     ],
     total: 1,
-    waitsFor: [birch],
+    waitsFor: [peerBirch],
   }),
-  planRuling: (against) =>
-    against.includes('self')
+  planRuling: (losers) =>
+    losers.includes('self')
       ? refuse('undecided', 'both have them')
       : ok({ rulings: [resolution], disputes: 1, waitsFor: [] }),
-  changeKey: (isEnd = false) => ok({ keys: isEnd ? 1 : 2, lacking: [birch] }),
+  changeKey: (endsRotation = false) => ok({ keys: endsRotation ? 1 : 2, lacking: [peerBirch] }),
   publishMembership: (entries) =>
     entries.some(({ length }) => length === 0) ? refuse('entry', 'that is none') : ok(undefined),
 };
@@ -289,7 +289,7 @@ function nameOf({ network, container, interface: ifname }: AddressHolder) {
 export function removalStep(
   action: RemovalStep['action'],
   members: readonly string[],
-  more: Partial<RemovalStep> = {},
+  overrides: Partial<RemovalStep> = {},
 ): RemovalStep {
   const needsKey = action === 'force-forget';
   return {
@@ -301,6 +301,6 @@ export function removalStep(
     risk: 'duplicate',
     hasFailed: false,
     needsKey,
-    ...more,
+    ...overrides,
   };
 }

@@ -3,7 +3,14 @@ import { ok } from '@hedgerow/core';
 import * as z from 'zod';
 import type { ReconnectReport, RosterMember, TokenReport } from '../contract/tokens.ts';
 import { maxTokenTtlMs, type TokenWish } from '../identity/token/index.ts';
-import { base64, bytesOf, type Handlers, type Nothing, nothing, type Route } from './operation.ts';
+import {
+  base64,
+  type EmptyObject,
+  emptyInput,
+  fromBase64,
+  type Handlers,
+  type Route,
+} from './operation.ts';
 
 const member = z.string().min(1).max(253);
 const tokenInput = z.strictObject({
@@ -28,7 +35,7 @@ export interface TokenRequest extends Omit<TokenWish, 'ttlMs'> {
 /** The routes for join tokens. */
 export interface TokenRoutes {
   'POST /v1/tokens': Route<TokenRequest, { readonly token: string }>;
-  'GET /v1/tokens': Route<Nothing, readonly TokenReport[]>;
+  'GET /v1/tokens': Route<EmptyObject, readonly TokenReport[]>;
   'POST /v1/tokens/revoke': Route<{ readonly id: string }, TokenReport>;
   'POST /v1/reconnect': Route<{ readonly token: string }, ReconnectReport>;
   'POST /v1/roster': Route<{ readonly members: readonly RosterMember[] }, readonly string[]>;
@@ -47,8 +54,8 @@ export const tokens: Handlers<TokenRoutes> = {
         prepared === undefined
           ? undefined
           : {
-              signed: bytesOf(prepared.signed),
-              ...(prepared.bearer === undefined ? {} : { bearer: bytesOf(prepared.bearer) }),
+              signed: fromBase64(prepared.signed),
+              ...(prepared.bearer === undefined ? {} : { bearer: fromBase64(prepared.bearer) }),
             },
       );
       return token.ok ? ok({ token: token.value }) : token;
@@ -57,7 +64,7 @@ export const tokens: Handlers<TokenRoutes> = {
   'GET /v1/tokens': {
     id: 'listTokens',
     summary: 'Tokens created or used on this node, and the members that joined with them',
-    input: nothing,
+    input: emptyInput,
     run: (agent) => agent.tokens(),
   },
   'POST /v1/tokens/revoke': {

@@ -1,7 +1,7 @@
 /** Calls to the running agent: printing an answer, and polling until a condition holds. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ok, type Refusal, type Result, refuse } from '@hedgerow/core';
-import { type Call, callAgent, type OutputOf } from '../api/index.ts';
+import { type CallArguments, callAgent, type OutputOf } from '../api/index.ts';
 import type { NodeReport } from '../contract/status.ts';
 import { printResult } from './answer.ts';
 import type { CommandContext } from './commands/types.ts';
@@ -20,7 +20,7 @@ export async function show<T>(
 export async function callWithNodes<Name extends 'GET /v1/status' | 'GET /v1/map'>(
   run: string,
   route: Name,
-  ...input: Call<Name>
+  ...input: CallArguments<Name>
 ): Promise<Result<OutputOf<Name> & { readonly nodes?: readonly NodeReport[] }>> {
   const [answer, nodes] = await Promise.all([
     callAgent(run, route, ...input),

@@ -12,7 +12,7 @@ export interface Badge {
 }
 
 const capitals = 'ABCDEFGHIJKLMNOPQRSTUVWXYZ';
-const more = 'abcdefghijklmnopqrstuvwxyz0123456789';
+const fallbackLetters = 'abcdefghijklmnopqrstuvwxyz0123456789';
 
 /**
  * Assigns badges. If several names share an initial, the first in name order gets it, and the others get a letter
@@ -23,23 +23,26 @@ export function badgesOf(
   names: ReadonlyMap<MemberId, string> = new Map(),
 ): ReadonlyMap<MemberId, Badge> {
   const badges = new Map<MemberId, Badge>();
-  const taken = new Set<string>();
+  const usedLetters = new Set<string>();
   const initials = new Map<MemberId, string>();
   for (const [member, name] of [...names].sort(([a, x], [b, y]) =>
     `${x} ${a}` < `${y} ${b}` ? -1 : 1,
   )) {
     const initial = name.charAt(0).toUpperCase();
-    if (!/[A-Z]/.test(initial) || taken.has(initial)) continue;
+    if (!/[A-Z]/.test(initial) || usedLetters.has(initial)) continue;
     initials.set(member, initial);
-    taken.add(initial);
+    usedLetters.add(initial);
   }
   for (const member of [...new Set(members)].sort()) {
     const hash = hashOf(member);
     const at = hash % capitals.length;
-    const own = capitals.charAt(at);
-    const candidates = capitals.slice(at) + capitals.slice(0, at) + more;
-    const letter = initials.get(member) ?? [...candidates].find((each) => !taken.has(each)) ?? own;
-    taken.add(letter);
+    const hashedLetter = capitals.charAt(at);
+    const candidates = capitals.slice(at) + capitals.slice(0, at) + fallbackLetters;
+    const letter =
+      initials.get(member) ??
+      [...candidates].find((each) => !usedLetters.has(each)) ??
+      hashedLetter;
+    usedLetters.add(letter);
     badges.set(member, { letter, colour: Math.floor(hash / capitals.length) });
   }
   return badges;

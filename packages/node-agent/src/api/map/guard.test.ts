@@ -1,9 +1,9 @@
 import { describe, expect, test } from 'vitest';
-import { admit, headers } from './guard.ts';
+import { checkAccess, headers } from './guard.ts';
 
 const token = 'a-token-that-is-long-enough-12345';
 const ask = (url: string, host = '127.0.0.1:4711', method = 'GET') =>
-  admit({ url, host, method }, token, ['alder.example']);
+  checkAccess({ url, host, method }, token, ['alder.example']);
 
 describe('a map request with the token', () => {
   test.each([
@@ -15,7 +15,7 @@ describe('a map request with the token', () => {
   });
 
   test('is redirected to add the trailing slash, which relative links need', () => {
-    expect(ask(`/${token}`)).toMatchObject({ status: 308, to: `/${token}/` });
+    expect(ask(`/${token}`)).toMatchObject({ status: 308, redirectTo: `/${token}/` });
   });
 });
 

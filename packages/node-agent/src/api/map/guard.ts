@@ -17,9 +17,9 @@ interface RequestInfo {
 }
 
 /** The URL to pass on to the server, without the token, or the response to send instead. */
-export type Admitted =
+export type AccessDecision =
   | { readonly url: string }
-  | { readonly status: number; readonly message: string; readonly to?: string };
+  | { readonly status: number; readonly message: string; readonly redirectTo?: string };
 
 /**
  * Security headers for every response: the page loads only its own scripts and styles, and connects only to its agent.
@@ -36,25 +36,29 @@ export const headers: Readonly<Record<string, string>> = {
 };
 
 /**
- * Checks a request for `/TOKEN/...`. `names` are the accepted host names, besides `localhost` and IP addresses. Other
+ * Checks a request for `/TOKEN/...`. `hostNames` are the accepted host names, besides `localhost` and IP addresses. Other
  * names are refused because an attacker's domain may resolve to this host (DNS rebinding), and a browser would treat
  * the map as part of that site.
  */
-export function admit(request: RequestInfo, token: string, names: readonly string[]): Admitted {
+export function checkAccess(
+  request: RequestInfo,
+  token: string,
+  hostNames: readonly string[],
+): AccessDecision {
   const host = hostOf(request.host ?? '');
-  if (isIP(host) === 0 && host !== 'localhost' && !names.includes(host)) {
+  if (isIP(host) === 0 && host !== 'localhost' && !hostNames.includes(host)) {
     const message = `This agent does not accept the host name "${host}". Use its IP address or localhost, also through a tunnel or a proxy.`;
     return { status: 421, message };
   }
-  const [, givenToken = '', inside] = /^\/([^/?]*)(\/.*)?/.exec(request.url ?? '') ?? [];
+  const [, givenToken = '', innerUrl] = /^\/([^/?]*)(\/.*)?/.exec(request.url ?? '') ?? [];
   if (!isEqual(givenToken, token)) {
     const message =
       'Open the full URL of the live map, including its token. The agent logs it at startup.';
     return { status: 403, message };
   }
   if (request.method !== 'GET') return { status: 405, message: 'The live map is read-only.' };
-  if (inside !== undefined) return { url: inside };
-  return { status: 308, message: 'The URL must end in a slash.', to: `/${token}/` };
+  if (innerUrl !== undefined) return { url: innerUrl };
+  return { status: 308, message: 'The URL must end in a slash.', redirectTo: `/${token}/` };
 }
 
 /** Compares in constant time. Hashing first also hides the token's length. */
@@ -75,9 +79,9 @@ function hostOf(header: string): string {
 
 /** The length of the map's secret token: 192 bits, which encode without padding. */
 const tokenBytes = 24;
-const shape = /^[\w-]{32}$/;
+const tokenShape = /^[\w-]{32}$/;
 /** What a power cut leaves of a token that a release up to 0.3.0 wrote. */
-const blank = /^\0*$/;
+const zeroFilled = /^\0*$/;
 
 /**
  * Reads the secret in the live map's URL from the state directory, or creates it. It survives restarts, so bookmarks
@@ -87,24 +91,24 @@ export function readToken(stateDir: string): Result<string> {
   const path = join(stateDir, 'ui.token');
   try {
     const token = readFileSync(path, 'utf8').trim();
-    if (shape.test(token)) return ok(token);
-    if (!blank.test(token))
+    if (tokenShape.test(token)) return ok(token);
+    if (!zeroFilled.test(token))
       return refuse(
         'ui',
         `${path} does not contain a valid live map token. Delete it, and the agent creates a new one.`,
       );
   } catch (error) {
-    if ((error as NodeJS.ErrnoException).code !== 'ENOENT') return unusable(path, error);
+    if ((error as NodeJS.ErrnoException).code !== 'ENOENT') return refuseTokenFile(path, error);
   }
   const token = randomBytes(tokenBytes).toString('base64url');
   try {
     writeDurably(path, `${token}\n`, 0o600);
     return ok(token);
   } catch (error) {
-    return unusable(path, error);
+    return refuseTokenFile(path, error);
   }
 }
 
-function unusable(path: string, error: unknown): Result<never> {
+function refuseTokenFile(path: string, error: unknown): Result<never> {
   return refuse('ui', `Cannot store the live map token in ${path}: ${(error as Error).message}`);
 }

@@ -1,11 +1,11 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { difference, History, nothing, retentionMs } from './history.ts';
+import { diffSnapshots, emptySnapshot, History, retentionMs } from './history.ts';
 import type { Snapshot } from './snapshot.ts';
 
 /** A snapshot in which these members own these pieces. */
 const owned = (pieces: Readonly<Record<string, string>>): Snapshot => ({
-  ...nothing,
+  ...emptySnapshot,
   pieces: Object.fromEntries(
     Object.entries(pieces).map(([key, owner]) => [key, { owner, version: 1, disputed: false }]),
   ),
@@ -18,10 +18,10 @@ const snapshots = fc
 test("the map's history rebuilds any sequence of snapshots from their differences", () => {
   fc.assert(
     fc.property(fc.array(snapshots, { minLength: 1, maxLength: 8 }), (moments) => {
-      const [start = nothing] = moments;
+      const [start = emptySnapshot] = moments;
       const history = new History({ start, startMs: 0, changes: [] });
       for (const [atMs, moment] of moments.entries()) {
-        const change = difference(history.now, moment);
+        const change = diffSnapshots(history.now, moment);
         if (change !== undefined) history.add({ atMs, ...change });
       }
       for (const [atMs, moment] of moments.entries()) expect(history.at(atMs)).toEqual(moment);
@@ -33,13 +33,13 @@ test("the map's history rebuilds any sequence of snapshots from their difference
 });
 
 test('equal snapshots have no difference', () => {
-  expect(difference(owned({ 'p a': 'alder' }), owned({ 'p a': 'alder' }))).toBeUndefined();
+  expect(diffSnapshots(owned({ 'p a': 'alder' }), owned({ 'p a': 'alder' }))).toBeUndefined();
 });
 
 test("the map's history merges changes older than an hour into its first snapshot", () => {
   const history = new History();
   const add = (atMs: number, moment: Snapshot): void => {
-    const change = difference(history.now, moment);
+    const change = diffSnapshots(history.now, moment);
     if (change !== undefined) history.add({ atMs, ...change });
   };
   add(1, owned({ 'p a': 'alder' }));
@@ -55,7 +55,7 @@ test("the map's history drops its oldest changes when it holds too many rows", (
   const history = new History();
   for (let atMs = 1; atMs <= 12; atMs++) {
     const rows = Array.from({ length: 5000 }, (_, at) => [`p ${at}`, `owner ${atMs}`]);
-    const change = difference(history.now, owned(Object.fromEntries(rows)));
+    const change = diffSnapshots(history.now, owned(Object.fromEntries(rows)));
     if (change !== undefined) history.add({ atMs, ...change });
   }
   expect(history.past.changes.length).toBe(10);

@@ -2,10 +2,10 @@
  * The live map's history of the last hour: an initial snapshot and the changes since. The agent keeps it for pages that
  * open later, and each page keeps a copy so that it can show any moment.
  */
-import type { Change, Past, Rows, Snapshot } from './snapshot.ts';
+import type { Change, HistoryData, Rows, Snapshot } from './snapshot.ts';
 
 /** The empty snapshot. */
-export const nothing: Snapshot = {
+export const emptySnapshot: Snapshot = {
   pools: {},
   durablePools: {},
   pins: {},
@@ -15,20 +15,20 @@ export const nothing: Snapshot = {
   notices: {},
 };
 
-const tables = Object.keys(nothing) as readonly (keyof Snapshot)[];
+const tables = Object.keys(emptySnapshot) as readonly (keyof Snapshot)[];
 
 /** The change that turns `before` into `after`; undefined if they are equal. */
-export function difference(before: Snapshot, after: Snapshot): Omit<Change, 'atMs'> | undefined {
+export function diffSnapshots(before: Snapshot, after: Snapshot): Omit<Change, 'atMs'> | undefined {
   const set: Partial<Record<keyof Snapshot, Rows<unknown>>> = {};
   const removed: Partial<Record<keyof Snapshot, readonly string[]>> = {};
   for (const table of tables) {
     // Skip a table that is the same object in both snapshots. Tables are immutable, so its rows are unchanged.
     if (before[table] === after[table]) continue;
-    const [was, is]: readonly Rows<unknown>[] = [before[table], after[table]];
-    const rows = Object.entries(is ?? {}).filter(([key, row]) => !isSame(was?.[key], row));
-    const lost = Object.keys(was ?? {}).filter((key) => is?.[key] === undefined);
+    const [oldRows, newRows]: readonly Rows<unknown>[] = [before[table], after[table]];
+    const rows = Object.entries(newRows ?? {}).filter(([key, row]) => !isSame(oldRows?.[key], row));
+    const removedKeys = Object.keys(oldRows ?? {}).filter((key) => newRows?.[key] === undefined);
     if (rows.length > 0) set[table] = Object.fromEntries(rows);
-    if (lost.length > 0) removed[table] = lost;
+    if (removedKeys.length > 0) removed[table] = removedKeys;
   }
   const isEmpty = Object.keys(set).length + Object.keys(removed).length === 0;
   // The cast is safe: each table's rows come from the same table of `after`.
@@ -40,23 +40,23 @@ function isSame(one: unknown, other: unknown): boolean {
 }
 
 /** Applies the changes in order and returns the new snapshot. Unchanged tables remain the same objects. */
-function applied(start: Snapshot, changes: readonly Change[]): Snapshot {
-  const made: Partial<Record<keyof Snapshot, Record<string, unknown>>> = {};
+function applyChanges(start: Snapshot, changes: readonly Change[]): Snapshot {
+  const changedTables: Partial<Record<keyof Snapshot, Record<string, unknown>>> = {};
   for (const { set, gone } of changes) {
     for (const table of tables) {
-      const [rows, lost] = [set[table], gone[table]];
-      if (rows === undefined && lost === undefined) continue;
-      made[table] ??= { ...start[table] };
-      const own = made[table];
-      for (const key of lost ?? []) delete own[key];
-      Object.assign(own, rows);
+      const [rows, removedKeys] = [set[table], gone[table]];
+      if (rows === undefined && removedKeys === undefined) continue;
+      changedTables[table] ??= { ...start[table] };
+      const tableRows = changedTables[table];
+      for (const key of removedKeys ?? []) delete tableRows[key];
+      Object.assign(tableRows, rows);
     }
   }
-  return { ...start, ...(made as Partial<Snapshot>) };
+  return { ...start, ...(changedTables as Partial<Snapshot>) };
 }
 
 /** The number of rows that a change sets or removes. */
-function sizeOf({ set, gone }: Change): number {
+function rowCount({ set, gone }: Change): number {
   const sizes = tables.map(
     (table) => Object.keys(set[table] ?? {}).length + (gone[table]?.length ?? 0),
   );
@@ -74,47 +74,49 @@ export class History {
   #startMs: number;
   #changes: Change[];
   #rows: number;
-  #now: Snapshot;
+  #latest: Snapshot;
 
-  constructor({ start, startMs, changes }: Past = { start: nothing, startMs: 0, changes: [] }) {
+  constructor(
+    { start, startMs, changes }: HistoryData = { start: emptySnapshot, startMs: 0, changes: [] },
+  ) {
     this.#start = start;
     this.#startMs = startMs;
     this.#changes = [...changes];
-    this.#rows = changes.reduce((sum, change) => sum + sizeOf(change), 0);
-    this.#now = applied(start, changes);
+    this.#rows = changes.reduce((sum, change) => sum + rowCount(change), 0);
+    this.#latest = applyChanges(start, changes);
   }
 
   /** The latest snapshot. */
   get now(): Snapshot {
-    return this.#now;
+    return this.#latest;
   }
 
   /** The whole history. Its list of changes is not a copy, so `add` modifies it. */
-  get past(): Past {
+  get past(): HistoryData {
     return { start: this.#start, startMs: this.#startMs, changes: this.#changes };
   }
 
   /** The snapshot at that time, or the oldest one if the history does not reach back that far. */
   at(timeMs: number): Snapshot {
     const after = this.#changes.findIndex(({ atMs }) => atMs > timeMs);
-    if (after < 0) return this.#now;
-    return applied(this.#start, this.#changes.slice(0, after));
+    if (after < 0) return this.#latest;
+    return applyChanges(this.#start, this.#changes.slice(0, after));
   }
 
   /** Appends a change, and folds those beyond the age or size limit into the initial snapshot. */
   add(change: Change): void {
-    this.#now = applied(this.#now, [change]);
+    this.#latest = applyChanges(this.#latest, [change]);
     this.#changes.push(change);
-    this.#rows += sizeOf(change);
+    this.#rows += rowCount(change);
     let count = 0;
     for (const old of this.#changes) {
       if (old.atMs >= change.atMs - retentionMs && this.#rows <= maxRows) break;
-      this.#rows -= sizeOf(old);
+      this.#rows -= rowCount(old);
       count += 1;
     }
-    const forgotten = this.#changes.splice(0, count);
-    this.#start = applied(this.#start, forgotten);
-    const cutMs = forgotten.at(-1)?.atMs ?? 0;
-    this.#startMs = Math.max(this.#startMs, cutMs, change.atMs - retentionMs);
+    const expired = this.#changes.splice(0, count);
+    this.#start = applyChanges(this.#start, expired);
+    const cutoffMs = expired.at(-1)?.atMs ?? 0;
+    this.#startMs = Math.max(this.#startMs, cutoffMs, change.atMs - retentionMs);
   }
 }

@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import type { NodeTold, ReportedUsage } from '../../contract/status.ts';
-import { Inquiry } from './inquiry.ts';
+import { UsagePoller } from './inquiry.ts';
 
 beforeEach(() => vi.useFakeTimers());
 afterEach(() => vi.useRealTimers());
@@ -17,7 +17,7 @@ function start(...members: string[]) {
     asked.set(member, (asked.get(member) ?? 0) + 1);
     return well.has(member) ? answer : undefined;
   };
-  return { heard, well, asked, inquiry: new Inquiry({ askNode }, () => [...heard]) };
+  return { heard, well, asked, inquiry: new UsagePoller({ askNode }, () => [...heard]) };
 }
 
 test('the map polls members only while it has viewers, and shares each reply among them', async () => {
@@ -25,7 +25,7 @@ test('the map polls members only while it has viewers, and shares each reply amo
   await vi.advanceTimersByTimeAsync(60_000);
   expect(asked.size).toBe(0);
   const told: ReportedUsage[] = [];
-  const ends = [inquiry.follow((each) => told.push(each)), inquiry.follow(() => {})];
+  const ends = [inquiry.subscribe((each) => told.push(each)), inquiry.subscribe(() => {})];
   await vi.advanceTimersByTimeAsync(59_000);
   expect([...asked]).toEqual([
     ['birch', 6],
@@ -41,7 +41,7 @@ test('the map polls members only while it has viewers, and shares each reply amo
 
 test('the map polls two members a second, in rotation', async () => {
   const { asked, inquiry } = start(...Array.from({ length: 100 }, (_, at) => `m${at}`));
-  const end = inquiry.follow(() => {});
+  const end = inquiry.subscribe(() => {});
   await vi.advanceTimersByTimeAsync(99_900);
   expect(new Set(asked.values())).toEqual(new Set([2]));
   end();
@@ -49,10 +49,10 @@ test('the map polls two members a second, in rotation', async () => {
 
 test('a new viewer of the map gets the cached usage reports, with their age', async () => {
   const { inquiry } = start('birch');
-  const end = inquiry.follow(() => {});
+  const end = inquiry.subscribe(() => {});
   await vi.advanceTimersByTimeAsync(4000);
   const told: ReportedUsage[] = [];
-  inquiry.follow((each) => told.push(each))();
+  inquiry.subscribe((each) => told.push(each))();
   expect(told).toEqual([{ member: 'birch', ageMs: 4000, pools }]);
   end();
 });
@@ -60,7 +60,7 @@ test('a new viewer of the map gets the cached usage reports, with their age', as
 test("the map drops a member's usage report when the member is unreachable, or misses two polls", async () => {
   const { heard, well, inquiry } = start('birch', 'cedar');
   const told: ReportedUsage[] = [];
-  const end = inquiry.follow((each) => told.push(each));
+  const end = inquiry.subscribe((each) => told.push(each));
   await vi.advanceTimersByTimeAsync(1000);
   told.length = 0;
   heard.delete('birch');

@@ -6,27 +6,27 @@ import type { MemberId } from '@hedgerow/core/crypto';
 import type { PoolUse, ReportedUsage } from '../../contract/status.ts';
 import type { AgentHandle } from '../handle.ts';
 
-const [everyMs, pauseMs] = [10_000, 500];
+const [pollIntervalMs, requestDelayMs] = [10_000, 500];
 /** A member's last report is dropped after this many consecutive unanswered requests. */
-const maxMissed = 2;
+const maxMissedPolls = 2;
 
-type Reader = (report: ReportedUsage) => void;
+type UsageListener = (report: ReportedUsage) => void;
 
 /** The polling state of one member, with its last report. */
-interface Known {
+interface PollState {
   readonly polledAtMs: number;
-  readonly missed: number;
+  readonly missedPolls: number;
   /** The block usage that the member last reported. */
   readonly pools: readonly PoolUse[];
   readonly reportedAtMs: number;
 }
 
 /** Polls members for their block usage while a reader follows, and passes each reply to all readers. */
-export class Inquiry {
+export class UsagePoller {
   readonly #agent: Pick<AgentHandle, 'askNode'>;
   readonly #reachableMembers: () => readonly MemberId[];
-  readonly #readers = new Set<Reader>();
-  readonly #known = new Map<MemberId, Known>();
+  readonly #listeners = new Set<UsageListener>();
+  readonly #states = new Map<MemberId, PollState>();
   #isPolling = false;
 
   /** `reachable` returns the members that are reachable now. */
@@ -35,15 +35,15 @@ export class Inquiry {
     this.#reachableMembers = reachable;
   }
 
-  /** Passes the cached reports to `reader`, and then each new one. Returns the function that unsubscribes. */
-  follow(reader: Reader): () => void {
-    for (const [member, { pools, reportedAtMs }] of this.#known) {
-      if (pools.length > 0) reader({ member, ageMs: performance.now() - reportedAtMs, pools });
+  /** Passes the cached reports to `listener`, and then each new one. Returns the function that unsubscribes. */
+  subscribe(listener: UsageListener): () => void {
+    for (const [member, { pools, reportedAtMs }] of this.#states) {
+      if (pools.length > 0) listener({ member, ageMs: performance.now() - reportedAtMs, pools });
     }
-    this.#readers.add(reader);
+    this.#listeners.add(listener);
     void this.#pollLoop();
     return () => {
-      this.#readers.delete(reader);
+      this.#listeners.delete(listener);
     };
   }
 
@@ -51,27 +51,27 @@ export class Inquiry {
   async #pollLoop(): Promise<void> {
     if (this.#isPolling) return;
     this.#isPolling = true;
-    while (this.#readers.size > 0) {
-      const member = this.#next();
+    while (this.#listeners.size > 0) {
+      const member = this.#nextMember();
       if (member !== undefined) await this.#pollMember(member);
-      await new Promise((resolve) => setTimeout(resolve, pauseMs).unref());
+      await new Promise((resolve) => setTimeout(resolve, requestDelayMs).unref());
     }
-    this.#known.clear();
+    this.#states.clear();
     this.#isPolling = false;
   }
 
   /** The member that was polled longest ago, if it is due. Also drops the reports of unreachable members. */
-  #next(): MemberId | undefined {
+  #nextMember(): MemberId | undefined {
     const reachable = new Set(this.#reachableMembers());
-    for (const [member, { pools }] of this.#known) {
+    for (const [member, { pools }] of this.#states) {
       if (reachable.has(member)) continue;
-      this.#known.delete(member);
+      this.#states.delete(member);
       if (pools.length > 0) this.#notify({ member, ageMs: 0, pools: [] });
     }
     let next: MemberId | undefined;
-    let earliestMs = performance.now() - everyMs;
+    let earliestMs = performance.now() - pollIntervalMs;
     for (const member of reachable) {
-      const polledAtMs = this.#known.get(member)?.polledAtMs;
+      const polledAtMs = this.#states.get(member)?.polledAtMs;
       if (polledAtMs === undefined) return member;
       if (polledAtMs > earliestMs) continue;
       [next, earliestMs] = [member, polledAtMs];
@@ -84,21 +84,26 @@ export class Inquiry {
     const answer = await this.#agent.askNode(member);
     if (answer !== undefined) {
       const { pools } = answer;
-      this.#known.set(member, { polledAtMs, missed: 0, pools, reportedAtMs: performance.now() });
+      this.#states.set(member, {
+        polledAtMs,
+        missedPolls: 0,
+        pools,
+        reportedAtMs: performance.now(),
+      });
       return this.#notify({ member, ageMs: 0, pools });
     }
-    const { missed = 0, pools = [], reportedAtMs = 0 } = this.#known.get(member) ?? {};
-    const isOver = missed + 1 >= maxMissed;
-    this.#known.set(member, {
+    const { missedPolls = 0, pools = [], reportedAtMs = 0 } = this.#states.get(member) ?? {};
+    const isExpired = missedPolls + 1 >= maxMissedPolls;
+    this.#states.set(member, {
       polledAtMs,
-      missed: missed + 1,
-      pools: isOver ? [] : pools,
+      missedPolls: missedPolls + 1,
+      pools: isExpired ? [] : pools,
       reportedAtMs,
     });
-    if (isOver && pools.length > 0) this.#notify({ member, ageMs: 0, pools: [] });
+    if (isExpired && pools.length > 0) this.#notify({ member, ageMs: 0, pools: [] });
   }
 
   #notify(report: ReportedUsage): void {
-    for (const read of this.#readers) read(report);
+    for (const read of this.#listeners) read(report);
   }
 }

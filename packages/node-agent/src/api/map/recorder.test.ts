@@ -2,7 +2,7 @@ import { EventEmitter } from 'node:events';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import type { AgentEvents } from '../../agent/index.ts';
 import { testAgent } from '../testAgent.ts';
-import { Recorder, type Watched } from './recorder.ts';
+import { type RecordedAgent, Recorder } from './recorder.ts';
 import type { Change } from './snapshot.ts';
 
 beforeEach(() => vi.useFakeTimers());
@@ -14,7 +14,7 @@ function startAgent() {
   let owner = 'alder';
   const asked = { map: 0, status: 0 };
   const piece = { prefix: '10.0.0.0/16', version: 1, disputed: false };
-  const agent: Watched = {
+  const agent: RecordedAgent = {
     status: () => {
       asked.status += 1;
       return testAgent.status();
@@ -27,8 +27,8 @@ function startAgent() {
       if (pool === undefined) throw new Error('the test agent has a pool');
       return { ...testAgent.map(), pools: [{ ...pool, pieces: [{ ...piece, owner }] }] };
     },
-    on: events.on.bind(events) as Watched['on'],
-    off: events.off.bind(events) as Watched['off'],
+    on: events.on.bind(events) as RecordedAgent['on'],
+    off: events.off.bind(events) as RecordedAgent['off'],
   };
   const give = (to: string): void => {
     owner = to;
@@ -43,7 +43,7 @@ test('a viewer of the map gets the history, and then only changes', () => {
   const { agent, asked, give } = startAgent();
   const recorder = new Recorder(agent);
   const told: Change[] = [];
-  const { past, end } = recorder.follow((change) => told.push(change));
+  const { past, end } = recorder.subscribe((change) => told.push(change));
   expect(past.start.pieces[key]).toMatchObject({ owner: 'alder' });
   vi.advanceTimersByTime(10_000);
   expect(told).toEqual([]);
@@ -58,7 +58,7 @@ test('a viewer of the map gets the history, and then only changes', () => {
   give('cedar');
   vi.advanceTimersByTime(60_000);
   expect(told).toHaveLength(1);
-  expect(recorder.follow(() => {}).past.changes).toHaveLength(2);
+  expect(recorder.subscribe(() => {}).past.changes).toHaveLength(2);
   recorder.stop();
 });
 
@@ -68,7 +68,7 @@ test("the map's recorder reads the status rarely without viewers, and never afte
   asked.status = 0;
   vi.advanceTimersByTime(60_000);
   expect(asked.status).toBeLessThanOrEqual(4);
-  const { end } = recorder.follow(() => {});
+  const { end } = recorder.subscribe(() => {});
   asked.status = 0;
   vi.advanceTimersByTime(60_000);
   expect(asked.status).toBeGreaterThan(20);
@@ -87,12 +87,12 @@ test("the map's recorder spaces out costly status reads to use 1% of a CPU", () 
     user: 1000 * spentMs - (before?.user ?? 0),
     system: 0,
   }));
-  const status = (): ReturnType<Watched['status']> => {
+  const status = (): ReturnType<RecordedAgent['status']> => {
     spentMs += 100;
     return agent.status();
   };
   const recorder = new Recorder({ ...agent, status });
-  recorder.follow(() => {});
+  recorder.subscribe(() => {});
   asked.status = 0;
   vi.advanceTimersByTime(100_000);
   expect(asked.status).toBe(10);

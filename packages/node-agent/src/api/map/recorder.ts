@@ -8,50 +8,50 @@ import type { RecoveryStatus, Status } from '../../contract/status.ts';
 import { outageRoster, outageSteps, stepsIn } from '../../wording/outageSteps.ts';
 import { advisedSteps } from '../../wording/removals.ts';
 import type { AgentHandle } from '../handle.ts';
-import { difference, History } from './history.ts';
-import type { Change, Past, Snapshot } from './snapshot.ts';
+import { diffSnapshots, History } from './history.ts';
+import type { Change, HistoryData, Snapshot } from './snapshot.ts';
 import { mapTables, statusTables } from './takeSnapshot.ts';
 
 /** The methods of an agent that the recorder uses. */
-export type Watched = Pick<
+export type RecordedAgent = Pick<
   AgentHandle,
   'status' | 'map' | 'members' | 'planRemoval' | 'on' | 'off'
 >;
 
 /** How often to sample, and the fraction of one CPU that sampling may use. */
 interface SamplingRate {
-  readonly everyMs: number;
+  readonly intervalMs: number;
   /** The shorter interval after a change of ownership or membership. */
-  readonly soonMs: number;
-  readonly share: number;
+  readonly afterChangeMs: number;
+  readonly cpuShare: number;
 }
 
-const watched: SamplingRate = { everyMs: 1000, soonMs: 100, share: 0.01 };
+const activeRate: SamplingRate = { intervalMs: 1000, afterChangeMs: 100, cpuShare: 0.01 };
 /**
  * The sampling rate while no page is open. Recording continues so that a page that opens later can show the last hour.
  */
-const alone: SamplingRate = { everyMs: 15_000, soonMs: 5000, share: 0.001 };
+const idleRate: SamplingRate = { intervalMs: 15_000, afterChangeMs: 5000, cpuShare: 0.001 };
 
 /** Records the agent's history by periodic samples, and passes each change to its readers. */
 export class Recorder {
-  readonly #agent: Watched;
+  readonly #agent: RecordedAgent;
   readonly #isKeyStored: () => boolean;
   readonly #history: History;
-  readonly #readers = new Set<(change: Change) => void>();
-  #isMapOld = false;
-  #lastMs = 0;
-  #costMs = 0;
+  readonly #listeners = new Set<(change: Change) => void>();
+  #isMapStale = false;
+  #lastSampleAtMs = 0;
+  #sampleCpuMs = 0;
   #timer: NodeJS.Timeout | undefined;
 
   /** `isKeyStored` tells whether this host has the authority key, which decides the commands to advise. */
-  constructor(agent: Watched, isKeyStored: () => boolean = () => false) {
+  constructor(agent: RecordedAgent, isKeyStored: () => boolean = () => false) {
     this.#isKeyStored = isKeyStored;
     this.#agent = agent;
     const start = { ...mapTables(agent.map()), ...this.#status() };
     this.#history = new History({ start, startMs: Date.now(), changes: [] });
     agent.on('ownership', this.#onOwnership);
     agent.on('members', this.#onMembers);
-    this.#plan();
+    this.#scheduleSample();
   }
 
   /** The members that were reachable in the last sample. */
@@ -60,15 +60,18 @@ export class Recorder {
     return members.flatMap(([member, { health }]) => (health === 'heard' ? [member] : []));
   }
 
-  /** Returns the history so far, and passes each later change to `reader` until `end` is called. */
-  follow(reader: (change: Change) => void): { readonly past: Past; readonly end: () => void } {
+  /** Returns the history so far, and passes each later change to `listener` until `end` is called. */
+  subscribe(listener: (change: Change) => void): {
+    readonly past: HistoryData;
+    readonly end: () => void;
+  } {
     // Take a sample for the first reader. Sampling is infrequent without readers, so the last sample may be old.
-    if (this.#readers.size === 0) this.#takeSample();
-    this.#readers.add(reader);
-    this.#plan();
+    if (this.#listeners.size === 0) this.#takeSample();
+    this.#listeners.add(listener);
+    this.#scheduleSample();
     const { start, startMs, changes } = this.#history.past;
     const end = (): void => {
-      this.#readers.delete(reader);
+      this.#listeners.delete(listener);
     };
     return { past: { start, startMs, changes: [...changes] }, end };
   }
@@ -80,22 +83,26 @@ export class Recorder {
   }
 
   readonly #onOwnership = (): void => {
-    this.#isMapOld = true;
-    this.#plan(true);
+    this.#isMapStale = true;
+    this.#scheduleSample(true);
   };
 
-  readonly #onMembers = (): void => this.#plan(true);
+  readonly #onMembers = (): void => this.#scheduleSample(true);
 
   /** Schedules the next sample, replacing any that was scheduled. */
-  #plan(isSoon = false): void {
-    const { everyMs, soonMs, share } = this.#readers.size > 0 ? watched : alone;
-    const pauseMs = Math.max(isSoon ? soonMs : everyMs, this.#costMs / share);
-    const dueMs = this.#lastMs + pauseMs - performance.now();
+  #scheduleSample(isAfterChange = false): void {
+    const { intervalMs, afterChangeMs, cpuShare } =
+      this.#listeners.size > 0 ? activeRate : idleRate;
+    const pauseMs = Math.max(
+      isAfterChange ? afterChangeMs : intervalMs,
+      this.#sampleCpuMs / cpuShare,
+    );
+    const dueMs = this.#lastSampleAtMs + pauseMs - performance.now();
     clearTimeout(this.#timer);
     this.#timer = setTimeout(
       () => {
         this.#takeSample();
-        this.#plan();
+        this.#scheduleSample();
       },
       Math.max(dueMs, 0),
     ).unref();
@@ -104,32 +111,32 @@ export class Recorder {
   #takeSample(): void {
     const before = process.cpuUsage();
     const { now } = this.#history;
-    const map = this.#isMapOld
+    const map = this.#isMapStale
       ? mapTables(this.#agent.map())
       : { pools: now.pools, pieces: now.pieces };
-    this.#isMapOld = false;
-    const change = difference(now, { ...map, ...this.#status() });
+    this.#isMapStale = false;
+    const change = diffSnapshots(now, { ...map, ...this.#status() });
     if (change !== undefined) {
       const atMs = Math.max(Date.now(), this.#history.past.changes.at(-1)?.atMs ?? 0);
       this.#history.add({ atMs, ...change });
-      for (const read of this.#readers) read({ atMs, ...change });
+      for (const read of this.#listeners) read({ atMs, ...change });
     }
-    this.#lastMs = performance.now();
+    this.#lastSampleAtMs = performance.now();
     // Use CPU time, not elapsed time: on a busy machine a cheap sample takes long, and would leave the map stale for
     // half a minute.
     const { user, system } = process.cpuUsage(before);
-    this.#costMs = (user + system) / 1000;
+    this.#sampleCpuMs = (user + system) / 1000;
   }
 
   #status(): Omit<Snapshot, 'pools' | 'pieces'> {
     const status = this.#agent.status();
     const members = this.#agent.members();
-    const recovery = stepsIn(process.env, this.#steps(status, members));
+    const recovery = stepsIn(process.env, this.#recoverySteps(status, members));
     return statusTables({ ...status, recovery }, members, Date.now());
   }
 
   /** The steps that `hedgerow status` would print. */
-  #steps(status: Status, members: readonly MemberReport[]): readonly RecoveryStatus[] {
+  #recoverySteps(status: Status, members: readonly MemberReport[]): readonly RecoveryStatus[] {
     const roster = outageRoster(status, members);
     if (roster === undefined) return status.recovery ?? [];
     const plan = this.#agent.planRemoval({ lost: roster.unreachable.map(({ member }) => member) });

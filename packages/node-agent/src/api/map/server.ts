@@ -5,18 +5,18 @@ import { gunzipSync } from 'node:zlib';
 import { ok, type Result, refuse } from '@hedgerow/core';
 import type { JournalEntry } from '../../contract/journal.ts';
 import type { AgentHandle } from '../handle.ts';
-import { endpointOf, listenOn } from '../listen.ts';
+import { listenOn, parseEndpoint } from '../listen.ts';
 import { operations } from '../operations.ts';
 import { addStream, Router, send as sendBody } from '../router.ts';
 import { type ApiServer, addOperations } from '../server.ts';
-import { admit, headers } from './guard.ts';
-import { Inquiry } from './inquiry.ts';
+import { checkAccess, headers } from './guard.ts';
+import { UsagePoller } from './inquiry.ts';
 import { LastKnown } from './lastKnown.ts';
 import { Recorder } from './recorder.ts';
 import { mapUrl } from './url.ts';
 
 /** The ids of the operations that the page calls. All are read-only. */
-const shown: ReadonlySet<string> = new Set([
+const exposedOperations: ReadonlySet<string> = new Set([
   'getStatus',
   'getMap',
   'listAddresses',
@@ -50,21 +50,21 @@ export interface Ui extends ApiServer {
 /** Starts serving the live map. Refusal: `http` if it cannot listen on the endpoint. */
 export async function startUi(options: UiOptions, agent: AgentHandle): Promise<Result<Ui>> {
   const { endpoint, token, page } = options;
-  const place = endpointOf(endpoint);
-  const names = [place.host.toLowerCase(), hostname().toLowerCase()];
+  const listenAt = parseEndpoint(endpoint);
+  const hostNames = [listenAt.host.toLowerCase(), hostname().toLowerCase()];
   const app = new Router();
   for (const file of page) addFile(app, file);
   const lastKnown = new LastKnown(agent);
   addOperations(
     app,
     { ...agent, listClusterAddresses: (query) => lastKnown.list(query) },
-    operations.filter(({ id }) => shown.has(id)),
+    operations.filter(({ id }) => exposedOperations.has(id)),
   );
   const recorder = new Recorder(agent, options.isKeyStored);
-  const inquiry = new Inquiry(agent, () => recorder.reachableMembers);
-  addHistory(app, agent, recorder, inquiry);
-  const server = guarded(app.listener, token, names);
-  const port = await listenOn(server, place, 'the live map');
+  const poller = new UsagePoller(agent, () => recorder.reachableMembers);
+  addHistory(app, agent, recorder, poller);
+  const server = createGuardedServer(app.listener, token, hostNames);
+  const port = await listenOn(server, listenAt, 'the live map');
   async function close(): Promise<void> {
     recorder.stop();
     lastKnown.stop();
@@ -73,27 +73,31 @@ export async function startUi(options: UiOptions, agent: AgentHandle): Promise<R
     server.closeAllConnections();
   }
   if (port.ok) {
-    const url = mapUrl({ ...place, port: port.value }, token);
-    return ok({ url, isPrivate: isLoopback(place.host), close });
+    const url = mapUrl({ ...listenAt, port: port.value }, token);
+    return ok({ url, isPrivate: isLoopback(listenAt.host), close });
   }
   await close();
   return port;
 }
 
 /** A server that passes only admitted requests to `handler`, with the token removed from the URL. */
-function guarded(handler: RequestListener, token: string, names: readonly string[]): Server {
+function createGuardedServer(
+  handler: RequestListener,
+  token: string,
+  hostNames: readonly string[],
+): Server {
   return createServer((request, response) => {
     const { method, url, headers: requestHeaders } = request;
     for (const [name, value] of Object.entries(headers)) response.setHeader(name, value);
-    const admitted = admit({ method, url, host: requestHeaders.host }, token, names);
-    if ('url' in admitted) {
-      request.url = admitted.url;
+    const access = checkAccess({ method, url, host: requestHeaders.host }, token, hostNames);
+    if ('url' in access) {
+      request.url = access.url;
       return handler(request, response);
     }
-    const { status, message, to } = admitted;
+    const { status, message, redirectTo } = access;
     response.writeHead(status, {
       'content-type': 'text/plain; charset=utf-8',
-      ...(to === undefined ? {} : { location: to }),
+      ...(redirectTo === undefined ? {} : { location: redirectTo }),
     });
     response.end(`${message}\n`);
   });
@@ -101,9 +105,9 @@ function guarded(handler: RequestListener, token: string, names: readonly string
 
 function addFile(app: Router, { path, type, body }: PageFile): void {
   app.routes.set(`GET /${path}`, ({ request, response }) => {
-    const takesGzip = /\bgzip\b/.test(`${request.headers['accept-encoding']}`);
-    if (takesGzip) response.setHeader('content-encoding', 'gzip');
-    sendBody(response, 200, type, takesGzip ? body : gunzipSync(body));
+    const acceptsGzip = /\bgzip\b/.test(`${request.headers['accept-encoding']}`);
+    if (acceptsGzip) response.setHeader('content-encoding', 'gzip');
+    sendBody(response, 200, type, acceptsGzip ? body : gunzipSync(body));
   });
 }
 
@@ -115,17 +119,17 @@ function addHistory(
   app: Router,
   agent: Pick<AgentHandle, 'journal' | 'on' | 'off'>,
   recorder: Recorder,
-  inquiry: Inquiry,
+  poller: UsagePoller,
 ): void {
   addStream(app, '/v1/history/stream', (_query, send) => {
-    const { past, end } = recorder.follow((change) => send(change, { name: 'change' }));
+    const { past, end } = recorder.subscribe((change) => send(change, { name: 'change' }));
     send({ ...past, nowMs: Date.now() }, { name: 'past' });
     const sendEntry = (entry: JournalEntry): void => send(entry, { name: 'entry' });
     for (const entry of agent.journal()) sendEntry(entry);
     agent.on('entry', sendEntry);
-    const endInquiry = inquiry.follow((report) => send(report, { name: 'use' }));
+    const stopPolling = poller.subscribe((report) => send(report, { name: 'use' }));
     return () => {
-      endInquiry();
+      stopPolling();
       agent.off('entry', sendEntry);
       end();
     };

@@ -79,7 +79,7 @@ export interface Change {
 }
 
 /** A history as plain data, in which the agent sends it to the page. */
-export interface Past {
+export interface HistoryData {
   /** The snapshot before the first change. */
   readonly start: Snapshot;
   readonly startMs: number;
@@ -93,7 +93,7 @@ export function keyOf(pool: string, prefix: string): string {
 }
 
 /** Splits a key from `keyOf` into its pool and prefix. */
-export function placeOf(key: string): { readonly pool: string; readonly prefix: string } {
+export function splitKey(key: string): { readonly pool: string; readonly prefix: string } {
   const [pool = '', prefix = ''] = key.split(' ');
   return { pool, prefix };
 }

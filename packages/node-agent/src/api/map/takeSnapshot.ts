@@ -67,23 +67,23 @@ function memberRows(
   const hasNoQuorum = phase === 'ready' && waiting.some(({ code }) => code === 'quorum');
   const state = hasNoQuorum ? 'no quorum' : phase;
   const peersById = new Map(peers.map((peer) => [peer.member, peer]));
-  const listed = members.flatMap((each): readonly (readonly [MemberId, MemberRow])[] => {
+  const listedRows = members.flatMap((each): readonly (readonly [MemberId, MemberRow])[] => {
     const { member, role, guardians, dial = [] } = each;
     const peer = peersById.get(member);
     peersById.delete(member);
-    const about = {
+    const details = {
       role,
       address: hostAddress(dial),
       ...(guardians === undefined ? {} : { guardians }),
     };
-    if (member === self) return [[member, { name, health: 'here', state, ...about }]];
+    if (member === self) return [[member, { name, health: 'here', state, ...details }]];
     if (each.isGone && !each.connected) return [];
-    return [[member, { name: each.name, ...healthOf(peer, each.isGone, nowMs), ...about }]];
+    return [[member, { name: each.name, ...healthOf(peer, each.isGone, nowMs), ...details }]];
   });
   const others = [...peersById.values()].map(
     (peer) => [peer.member, { name: peer.name, ...healthOf(peer, peer.gone, nowMs) }] as const,
   );
-  return Object.fromEntries([...listed, ...others]);
+  return Object.fromEntries([...listedRows, ...others]);
 }
 
 function healthOf(
@@ -110,8 +110,8 @@ function noticeRows(status: Status, members: readonly MemberReport[]): Rows<Noti
   }
   for (const cause of causes) {
     const risk = riskOf('waiting', cause);
-    const about = { code: cause.code, message: waitingText(cause), ...(risk && { risk }) };
-    rows.push([`waiting ${diagnosticKey(cause)}`, { kind: 'waiting', ...about }]);
+    const details = { code: cause.code, message: waitingText(cause), ...(risk && { risk }) };
+    rows.push([`waiting ${diagnosticKey(cause)}`, { kind: 'waiting', ...details }]);
   }
   if (effect !== '') rows.push(['effect', { kind: 'effect', code: '', message: effect }]);
   if (recovery.length > 0) rows.push(['recovery', { kind: 'recovery', steps: recovery }]);

@@ -1,6 +1,6 @@
 /** `hedgerow controller`: follows the Nodes of Kubernetes, in the foreground, until SIGTERM or SIGINT. */
 import { refuse } from '@hedgerow/core';
-import { endpointOf } from '../../api/index.ts';
+import { parseEndpoint } from '../../api/index.ts';
 import { openKubernetes } from '../../integrations/kubernetes/index.ts';
 import { parseDuration } from '../config/index.ts';
 import { orderFromSecret } from './kubernetes/secrets.ts';
@@ -52,7 +52,7 @@ export const controller: CommandSpec = {
         '--after and --look-every take a duration of at least 1s, such as 90s or 1h30m.',
       );
     }
-    const endpoint = health === undefined ? undefined : endpointOf(health);
+    const endpoint = health === undefined ? undefined : parseEndpoint(health);
     if (endpoint !== undefined && (!/:\d+$/.test(health ?? '') || endpoint.port > 65_535))
       return refuse('usage', `--health takes HOST:PORT, such as 127.0.0.1:9471, not "${health}".`);
     const [{ runController }, { createLog }] = await Promise.all([

@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs';
 import { ok, type Result, refuse } from '@hedgerow/core';
 import type { GiveUpOrder } from '@hedgerow/core/entries';
 import { refusal } from '@hedgerow/core/internal/diagnostics';
-import { type Call, callAgent, type Encoded } from '../../api/index.ts';
+import { type CallArguments, callAgent, type Encoded } from '../../api/index.ts';
 import type { ForgetReport, LeaveReport } from '../../contract/departures.ts';
 import { nameOrId, plural, printable, shortId } from '../../support/text.ts';
 import { confirm, printResult } from '../answer.ts';
@@ -129,7 +129,7 @@ export const forget: CommandSpec = {
 /** One request to the agent. Only a force-forget removes more than one member. */
 interface Removal {
   readonly lost: Reports;
-  readonly request: Call<'POST /v1/forget'>[0];
+  readonly request: CallArguments<'POST /v1/forget'>[0];
 }
 
 /** Checks all members, prints what will happen to them, and asks once for confirmation. It changes nothing. */
@@ -199,7 +199,7 @@ async function adviseReplacement({ config, io }: Caller): Promise<void> {
     io.err(replacementText(printable(members.value), status.value.member));
 }
 
-type Orders = Pick<Call<'POST /v1/forget'>[0], 'order' | 'unsafe'>;
+type Orders = Pick<CallArguments<'POST /v1/forget'>[0], 'order' | 'unsafe'>;
 
 /**
  * Checks a `forget` and signs its orders before the prompt, so that the operator never confirms a command that must
@@ -274,7 +274,7 @@ async function untilDone(
   context: CommandContext,
   member: string,
   timeoutMs: number,
-  request: Call<'POST /v1/forget'>[0],
+  request: CallArguments<'POST /v1/forget'>[0],
 ): Promise<Result<ForgetReport>> {
   const { timeout, unsafe } = context.command.opts<Flags>();
   const last = await waitFor(

@@ -1,6 +1,6 @@
 /** What `up` says of the live map. It prints the secret URL only where it would also print a join token. */
 import { warningText } from '@hedgerow/core/internal/diagnostics';
-import { endpointOf } from '../../../api/listen.ts';
+import { parseEndpoint } from '../../../api/listen.ts';
 import { readToken } from '../../../api/map/guard.ts';
 import { mapUrl } from '../../../api/map/url.ts';
 import type { Status } from '../../../contract/status.ts';
@@ -17,7 +17,7 @@ export function liveMapLines(
     ({ code, args }) => code === 'server-down' && args?.['option'] === 'ui',
   );
   if (problem !== undefined) return [`warning: ${warningText(problem)}`];
-  const place = endpointOf(ui);
+  const place = parseEndpoint(ui);
   if (hidesToken || place.port === 0)
     return ['The agent logs the URL of the live map: journalctl -u hedgerow --grep "live map"'];
   const token = readToken(state);
