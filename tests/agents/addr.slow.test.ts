@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { must } from '@hedgerow/core';
 import { afterEach, beforeEach, describe, expect, it, test } from 'vitest';
 import { startApi } from '../../packages/node-agent/src/api/server.ts';
-import { type Ran, runCommand } from '../../packages/node-agent/src/cli/testCli.ts';
+import { type CommandOutput, runCommand } from '../../packages/node-agent/src/cli/testCli.ts';
 import { type Cleanup, createCleanup } from '../support/cleanup.ts';
 import { addressOf } from '../support/cni.ts';
 import { enter, quickOptions } from '../support/embedded.ts';
@@ -27,7 +27,7 @@ beforeEach(async () => {
 });
 afterEach(() => cleanup.run());
 
-function hedgerow(...args: readonly string[]): Promise<Ran> {
+function hedgerow(...args: readonly string[]): Promise<CommandOutput> {
   return runCommand(args, { HEDGEROW_RUN: node.runDir });
 }
 

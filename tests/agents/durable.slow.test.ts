@@ -6,7 +6,7 @@ import { encodeEntry, signProperties } from '@hedgerow/core/entries';
 import { type Agent, type AgentOptions, loadAuthority, must } from '@hedgerow/node-agent';
 import { openAllocator } from '@hedgerow/node-agent/allocator';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { inFlags } from '../../packages/node-agent/src/cli/inFlags.ts';
+import { withFlagNames } from '../../packages/node-agent/src/cli/inFlags.ts';
 import { createCleanup } from '../support/cleanup.ts';
 import { callCni } from '../support/cni.ts';
 import { embedCluster, enter, found, quick, quickOptions, start } from '../support/embedded.ts';
@@ -263,7 +263,7 @@ test('forget releases durable addresses only if given their exact count, and the
     .map(({ address }) => address);
   const move = () => alder.allocateDurable({ name: 'new', pools: ['lan'], requested, waitMs: 500 });
   await expect
-    .poll(async () => inFlags(JSON.stringify(await move())), { timeout: waitMs })
+    .poll(async () => withFlagNames(JSON.stringify(await move())), { timeout: waitMs })
     .toMatch(/in case a forgotten host still has it.*hedgerow status/);
   birch = await start(cleanup, { ...optionsOf('birch'), bootId });
   await until('the claims are gone', () => birch.addresses().length === 0);

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { must } from '@hedgerow/core';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { readToken } from '../../packages/node-agent/src/api/map/guard.ts';
-import { placeFile } from '../../packages/node-agent/src/cli/placeFile.ts';
+import { installFile } from '../../packages/node-agent/src/cli/placeFile.ts';
 import {
   createDurably,
   linkDurably,
@@ -52,7 +52,7 @@ describe.skipIf(requires({ root: true, binaries: ['mkfs.ext4'] }))('a power cut'
   });
 
   it.each([
-    ['a replaced file', () => placeFile(at('a'), Buffer.from('new'), 0o644), { a: 'new' }],
+    ['a replaced file', () => installFile(at('a'), Buffer.from('new'), 0o644), { a: 'new' }],
     ['a new file', () => createDurably(at('b'), 'new', 0o600), { a: 'old', b: 'new' }],
     ['a symbolic link', () => symlinkDurably('plugin', at('a')), { a: '-> plugin' }],
     ['a hard link', () => linkDurably(at('a'), at('b')), { a: 'old', b: 'old' }],

@@ -3,10 +3,10 @@ import { fileURLToPath } from 'node:url';
 import {
   allOptions,
   defaultConfigFile,
-  variableOf,
+  envVariableName,
 } from '../../packages/node-agent/src/cli/config/index.ts';
 import { exitCodes } from '../../packages/node-agent/src/cli/exitCodes.ts';
-import { createProgram, nameOf } from '../../packages/node-agent/src/cli/program.ts';
+import { createProgram, fullCommandName } from '../../packages/node-agent/src/cli/program.ts';
 
 /** As the parser has them. */
 export type Command = ReturnType<typeof createProgram>;
@@ -58,7 +58,7 @@ routes: host-gw
 listen: [/ip4/0.0.0.0/tcp/4710]
 \`\`\`
 
-Each key has the meaning and default of the option of that name, and a variable such as \`${variableOf('log-level')}\` for \`log-level\`.
+Each key has the meaning and default of the option of that name, and a variable such as \`${envVariableName('log-level')}\` for \`log-level\`.
 The keys are ${allOptions.map(({ key }) => code(key)).join(', ')}.
 
 Other options, such as \`--yes\`, \`--adopt\` or \`--alone\`, apply to one invocation and are accepted only on the command line.
@@ -77,7 +77,7 @@ export function commandsPage(): string {
     `## Shared options\n\nEach command below names those that it takes.\n\n${optionList(shared)}`,
     ...root.commands.flatMap((group) => {
       const entries = leaves(group).map((each) => entry(each, ownRows(each, root), shared));
-      return entries.length > 0 ? [`## ${nameOf(group)}\n`, ...entries] : [];
+      return entries.length > 0 ? [`## ${fullCommandName(group)}\n`, ...entries] : [];
     }),
   ].join('\n');
 }
@@ -90,7 +90,7 @@ function leaves(command: Command): readonly Command[] {
 }
 
 function entry(command: Command, rows: readonly Row[], shared: readonly Row[]): string {
-  const name = nameOf(command).replace(/^hedgerow /, '');
+  const name = fullCommandName(command).replace(/^hedgerow /, '');
   const argumentNames = command.registeredArguments.map((each) => {
     const dots = each.variadic ? '...' : '';
     return each.required ? `<${each.name()}${dots}>` : `[${each.name()}${dots}]`;

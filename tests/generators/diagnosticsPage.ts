@@ -13,7 +13,7 @@ import {
   waitingCatalogue,
   warnings,
 } from '@hedgerow/core/internal/diagnostics';
-import { inFlags } from '../../packages/node-agent/src/cli/inFlags.ts';
+import { withFlagNames } from '../../packages/node-agent/src/cli/inFlags.ts';
 import {
   alarmExamples,
   type Examples,
@@ -32,9 +32,9 @@ export interface Rendered extends Advice {
 }
 
 function sampleText(text: string | Wording): string {
-  if (typeof text === 'string') return inFlags(text);
+  if (typeof text === 'string') return withFlagNames(text);
   const { message, remedy, severity } = text;
-  return [inFlags(message), remedy && `**Remedy:** ${remedy}`, severity && `(${severity})`]
+  return [withFlagNames(message), remedy && `**Remedy:** ${remedy}`, severity && `(${severity})`]
     .filter(Boolean)
     .join(' ');
 }

@@ -4,7 +4,7 @@ import { fileURLToPath } from 'node:url';
 import { defaultTuning as tuning } from '@hedgerow/core/cluster';
 import { describe, expect, it } from 'vitest';
 import { observationIntervalMs } from '../../packages/node-agent/src/agent/forgetting/unattended.ts';
-import { allOptions, defaultOf } from '../../packages/node-agent/src/cli/config/index.ts';
+import { allOptions, defaultText } from '../../packages/node-agent/src/cli/config/index.ts';
 import { type Command, program } from '../generators/commandsPage.ts';
 import { constant, figuresIn } from './constants.ts';
 
@@ -16,7 +16,7 @@ type Value = number | string;
 const numberOf = (value: Value): number => (typeof value === 'number' ? value : constant(value));
 
 const optionHelp = (key: string): string =>
-  allOptions.flatMap((option) => (option.key === key ? (defaultOf(option) ?? []) : [])).join('');
+  allOptions.flatMap((option) => (option.key === key ? (defaultText(option) ?? []) : [])).join('');
 const optionDefault = (key: string): number => figuresIn(optionHelp(key))[0] ?? Number.NaN;
 
 /** The default of a duration that only the command line takes. */

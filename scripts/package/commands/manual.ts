@@ -1,7 +1,7 @@
 // Manual pages, written from the tables of commands and options: one for the program, one for each first word, and one
 // for the configuration file. The macros are those of man(7).
 
-import { allOptions, variableOf } from '../../../packages/node-agent/src/cli/config/index.ts';
+import { allOptions, envVariableName } from '../../../packages/node-agent/src/cli/config/index.ts';
 import { exitCodes } from '../../../packages/node-agent/src/cli/exitCodes.ts';
 import { helpOf } from './helpOf.ts';
 import { type CommandText, commonOptions, type OptionText } from './tree.ts';
@@ -82,7 +82,7 @@ function configurationPage(edition: Edition): string {
     ...allOptions.flatMap((option) =>
       item(
         `${option.key}: ${option.value ?? 'true'}`,
-        `${helpOf(option)}; ${variableOf(option.key)}`,
+        `${helpOf(option)}; ${envVariableName(option.key)}`,
       ),
     ),
     '.SH SEE ALSO',

@@ -9,10 +9,10 @@ import { openApi } from '../../../packages/node-agent/src/api/openApi.ts';
 import responses from '../../../packages/node-agent/src/api/responses.json' with { type: 'json' };
 import { createApi } from '../../../packages/node-agent/src/api/server.ts';
 import { testAgent } from '../../../packages/node-agent/src/api/testAgent.ts';
-import { allOptions, variableOf } from '../../../packages/node-agent/src/cli/config/index.ts';
+import { allOptions, envVariableName } from '../../../packages/node-agent/src/cli/config/index.ts';
 import { fileSchema } from '../../../packages/node-agent/src/cli/config/schema.ts';
 import { exitCodeOf, exitCodes } from '../../../packages/node-agent/src/cli/exitCodes.ts';
-import { nameOf } from '../../../packages/node-agent/src/cli/program.ts';
+import { fullCommandName } from '../../../packages/node-agent/src/cli/program.ts';
 import { type Command, program } from '../../generators/commandsPage.ts';
 import { root } from '../../generators/entries.ts';
 import { type JsonSchema, type NamedItem, type Shape, shapeOfSchema, unionOf } from './shapes.ts';
@@ -55,7 +55,7 @@ export function commandItems(command: Command): readonly NamedItem[] {
   ]);
   const fields = Object.fromEntries([...positionals, ...flags]);
   return [
-    written(`command ${nameOf(command)}`, { fields }),
+    written(`command ${fullCommandName(command)}`, { fields }),
     ...command.commands.flatMap(commandItems),
   ];
 }
@@ -82,7 +82,7 @@ function configItems(): readonly NamedItem[] {
   const schema = fileSchema.toJSONSchema({ io: 'input', unrepresentable: 'any' }) as JsonSchema;
   return [
     written('configuration file', shapeOfSchema(schema, 'write')),
-    ...allOptions.map(({ key }) => written(`environment variable ${variableOf(key)}`)),
+    ...allOptions.map(({ key }) => written(`environment variable ${envVariableName(key)}`)),
   ];
 }
 

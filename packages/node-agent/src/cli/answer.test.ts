@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import { encodeToken } from '../identity/token/index.ts';
 import { printableText } from '../support/text.ts';
-import { printResult, withoutTokens, withWholeTokens } from './answer.ts';
+import { printResult, rejoinSplitTokens, withoutTokens } from './answer.ts';
 import { envIn, runCommand } from './testCli.ts';
 
 const bytes = (length: number, from: number) =>
@@ -44,7 +44,7 @@ test.each([
 
 test('a token that the shell split is one argument again, also where a line begins with a dash', () => {
   const args = ['join', lines[0] ?? '', '--Xy_z', 'end', '--name', 'Birch'];
-  expect(withWholeTokens(args)).toEqual(['join', `${lines[0]}\n--Xy_z\nend`, '--name', 'Birch']);
+  expect(rejoinSplitTokens(args)).toEqual(['join', `${lines[0]}\n--Xy_z\nend`, '--name', 'Birch']);
 });
 
 test('a host name that starts like a token is not redacted', () => {

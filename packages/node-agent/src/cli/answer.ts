@@ -5,23 +5,23 @@
 import { ok, type Refusal, type Result, refuse } from '@hedgerow/core';
 import { printable, printableJson } from '../support/text.ts';
 import type { CommandContext } from './commands/types.ts';
-import { truthOf } from './config/index.ts';
+import { parseBoolean } from './config/index.ts';
 import { exitCodeOf } from './exitCodes.ts';
-import { inFlags } from './inFlags.ts';
+import { withFlagNames } from './inFlags.ts';
 import type { Io } from './io.ts';
 
 /** Prints a command's result, as text or as JSON. */
 export function printResult<T>(
   { config, io }: Pick<CommandContext, 'config' | 'io'>,
   answer: T,
-  text: (answer: T) => string,
+  format: (answer: T) => string,
 ): Result<undefined> {
-  io.out(config.json ? printableJson(answer, 2) : text(printable(answer)));
+  io.out(config.json ? printableJson(answer, 2) : format(printable(answer)));
   return ok(undefined);
 }
 
 /** Turns the refusal `same` (already in the requested state) into a success, so that commands can be repeated. */
-export function orUnchanged(
+export function succeedIfUnchanged(
   context: Pick<CommandContext, 'config' | 'io'>,
   refused: { readonly ok: false; readonly error: Refusal },
 ): Result<unknown> {
@@ -34,9 +34,9 @@ export function orUnchanged(
 export const alreadyPrinted = 'already-said';
 
 /** Prints a refusal, and returns its exit code. */
-export function complain(refusal: Refusal, io: Io, isJson: boolean): number {
+export function printRefusal(refusal: Refusal, io: Io, isJson: boolean): number {
   const { code } = refusal;
-  const message = withoutTokens(inFlags(refusal.message));
+  const message = withoutTokens(withFlagNames(refusal.message));
   if (code === alreadyPrinted) return exitCodeOf(refusal);
   if (isJson) io.out(JSON.stringify({ code, message }, undefined, 2));
   else io.err(`hedgerow: ${message}`);
@@ -47,30 +47,31 @@ export function complain(refusal: Refusal, io: Io, isJson: boolean): number {
 export function wantsJson(args: readonly string[], env: Io['env']): boolean {
   const end = args.indexOf('--');
   const options = end < 0 ? args : args.slice(0, end);
-  return options.includes('--json') || truthOf(env?.['HEDGEROW_JSON']) === true;
+  return options.includes('--json') || parseBoolean(env?.['HEDGEROW_JSON']) === true;
 }
 
 /** Matches a join token. It requires a capital letter, so that a host name such as `hedgerow1-...` does not match. */
-const token = /hedgerow\d+-(?=[\w-]*[A-Z])[\w-]{16,}/;
+const tokenPattern = /hedgerow\d+-(?=[\w-]*[A-Z])[\w-]{16,}/;
 /** Matches a token together with its continuation lines, whether the line breaks are literal or escaped as in JSON. */
-const wholeToken = new RegExp(
-  `${token.source}(?:(?:\\s|\\\\[nr])+(?=[\\w-]*[A-Z])[\\w-]{16,})*`,
+const wrappedTokenPattern = new RegExp(
+  `${tokenPattern.source}(?:(?:\\s|\\\\[nr])+(?=[\\w-]*[A-Z])[\\w-]{16,})*`,
   'g',
 );
 
 /** The text with a placeholder for each join token, so that none appears in an error. */
 export function withoutTokens(text: string): string {
-  return text.replace(wholeToken, '<token>');
+  return text.replace(wrappedTokenPattern, '<token>');
 }
 
 /** Rejoins the arguments of a token that line wrapping has split. This is safe because no argument follows a token. */
-export function withWholeTokens(args: readonly string[]): readonly string[] {
+export function rejoinSplitTokens(args: readonly string[]): readonly string[] {
   const words: string[] = [];
   for (const word of args) {
     const last = words.at(-1) ?? '';
     const isFlag = /^(--[a-z-]*|-[a-zV])$/.test(word);
-    const isPiece = token.test(last) && /^[\w-]+["']?$/.test(word) && !isFlag && !token.test(word);
-    if (isPiece) words[words.length - 1] = `${last}\n${word}`;
+    const isContinuation =
+      tokenPattern.test(last) && /^[\w-]+["']?$/.test(word) && !isFlag && !tokenPattern.test(word);
+    if (isContinuation) words[words.length - 1] = `${last}\n${word}`;
     else words.push(word);
   }
   return words;

@@ -7,42 +7,42 @@ import { printResult } from './answer.ts';
 import type { CommandContext } from './commands/types.ts';
 
 /** Prints the result of `callAgent`: as text, or as JSON with `--json`. */
-export async function show<T>(
+export async function printAnswer<T>(
   context: CommandContext,
   call: Promise<Result<T>>,
-  text: (answer: T) => string,
+  format: (answer: T) => string,
 ): Promise<Result<unknown>> {
   const answer = await call;
-  return answer.ok ? printResult(context, answer.value, text) : answer;
+  return answer.ok ? printResult(context, answer.value, format) : answer;
 }
 
 /** Calls a route and adds the list of all members, unless the agent is too old to report it. */
 export async function callWithNodes<Name extends 'GET /v1/status' | 'GET /v1/map'>(
-  run: string,
+  runDir: string,
   route: Name,
   ...input: CallArguments<Name>
 ): Promise<Result<OutputOf<Name> & { readonly nodes?: readonly NodeReport[] }>> {
   const [answer, nodes] = await Promise.all([
-    callAgent(run, route, ...input),
-    callAgent(run, 'GET /v1/nodes'),
+    callAgent(runDir, route, ...input),
+    callAgent(runDir, 'GET /v1/nodes'),
   ]);
   if (!answer.ok || !nodes.ok) return answer;
   return { ok: true, value: { ...answer.value, nodes: nodes.value } };
 }
 
-const pauseMs = 250;
+const pollIntervalMs = 250;
 
-/** Polls until `isEnd` holds, `poll` refuses, or the time is up. Returns the last answer. */
+/** Polls until `isDone` holds, `poll` refuses, or the time is up. Returns the last answer. */
 export async function waitFor<T>(
   poll: () => Promise<Result<T>>,
-  isEnd: (answer: T) => boolean,
+  isDone: (answer: T) => boolean,
   timeoutMs: number,
 ): Promise<Result<T>> {
   const deadlineMs = performance.now() + timeoutMs;
   for (;;) {
     const answer = await poll();
-    if (!answer.ok || isEnd(answer.value) || performance.now() >= deadlineMs) return answer;
-    await sleep(pauseMs);
+    if (!answer.ok || isDone(answer.value) || performance.now() >= deadlineMs) return answer;
+    await sleep(pollIntervalMs);
   }
 }
 
@@ -55,7 +55,7 @@ export function badTimeout(text: string): Result<never> {
 export type OnWait = (reason: Refusal) => Promise<Result<void>>;
 
 /** Repeats a call while it fails because the agent is restarting: its API is then closed, and its database may be locked. */
-export async function acrossRestart<T>(
+export async function retryAcrossRestart<T>(
   call: () => Promise<Result<T>>,
   timeoutMs: number,
   onWait?: OnWait,
@@ -64,8 +64,8 @@ export async function acrossRestart<T>(
     const answer = await call();
     if (answer.ok) return ok(answer);
     if (!['agent-down', 'storage-busy'].includes(answer.error.code)) return answer;
-    const goesOn = await onWait?.(answer.error);
-    return goesOn?.ok === false ? goesOn : ok(answer);
+    const waitResult = await onWait?.(answer.error);
+    return waitResult?.ok === false ? waitResult : ok(answer);
   };
   const last = await waitFor(attempt, (answer) => answer.ok, timeoutMs);
   return last.ok ? last.value : last;

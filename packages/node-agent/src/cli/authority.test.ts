@@ -5,7 +5,7 @@ import { must } from '@hedgerow/core';
 import { Command } from 'commander';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { createKey, sealKey, writeKey } from '../identity/keys/index.ts';
-import { newPassphrase, passphraseOf, passphraseOption } from './authority.ts';
+import { getPassphrase, newPassphrase, passphraseOption } from './authority.ts';
 import type { Io } from './io.ts';
 
 let home: string;
@@ -36,14 +36,14 @@ test('a passphrase is requested only for an encrypted key, and a passphrase file
   const path = join(home, 'authority.key');
   const key = createKey();
   must(writeKey(path, key));
-  expect(await passphraseOf(asking([], ['green']), path)).toEqual({ ok: true, value: undefined });
+  expect(await getPassphrase(asking([], ['green']), path)).toEqual({ ok: true, value: undefined });
   must(sealKey(path, key, 'green'));
-  expect(await passphraseOf(asking([], ['green']), path)).toEqual({ ok: true, value: 'green' });
-  expect(await passphraseOf(asking([]), path)).toEqual({ ok: true, value: undefined });
+  expect(await getPassphrase(asking([], ['green']), path)).toEqual({ ok: true, value: 'green' });
+  expect(await getPassphrase(asking([]), path)).toEqual({ ok: true, value: undefined });
   const file = join(home, 'words');
   writeFileSync(file, 'green\nand more\n');
   const named = asking(['--passphrase-file', file], ['blue']);
-  expect(await passphraseOf(named, path)).toEqual({ ok: true, value: 'green' });
+  expect(await getPassphrase(named, path)).toEqual({ ok: true, value: 'green' });
 });
 
 test.each<[string, readonly string[], readonly string[] | undefined, string]>([
@@ -65,7 +65,7 @@ test.each(['green', '\uFEFFgreen'])(
     const [path, file] = [join(home, 'authority.key'), join(home, 'words')];
     must(sealKey(path, createKey(), value));
     writeFileSync(file, '\uFEFFgreen\r\n');
-    expect(await passphraseOf(asking(['--passphrase-file', file]), path)).toEqual({
+    expect(await getPassphrase(asking(['--passphrase-file', file]), path)).toEqual({
       ok: true,
       value,
     });

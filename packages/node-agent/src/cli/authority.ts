@@ -13,7 +13,7 @@ import type { Config } from './config/index.ts';
 import type { Io } from './io.ts';
 
 /** Adds `--authority-key` and `--passphrase-file`. */
-export function withAuthorityKey(
+export function addAuthorityOptions(
   command: Command,
   help = 'authority key (default: authority.key in the state directory)',
 ): void {
@@ -28,7 +28,7 @@ export function withAuthorityKey(
  * Loads the authority key that `--authority-key` names, or else the one at `defaultPath` or in the state directory.
  * Codes: `usage`, and those of a key file. `key-missing` means that the flag is absent and no key is there.
  */
-export async function authorityOf(
+export async function loadAuthority(
   context: CommandContext,
   defaultPath?: string,
 ): Promise<Result<Signer>> {
@@ -37,14 +37,15 @@ export async function authorityOf(
     import('../agent/index.ts'),
     import('../identity/keys/index.ts'),
   ]);
-  const streamed = await streamedKey(context);
-  if (streamed !== undefined) return streamed.ok ? ok(signerOf(streamed.value)) : streamed;
-  const named = authorityKey ?? defaultPath ?? authorityKeyPath(context.config.state);
+  const keyFromStream = await streamedKey(context);
+  if (keyFromStream !== undefined)
+    return keyFromStream.ok ? ok(signerOf(keyFromStream.value)) : keyFromStream;
+  const keyPath = authorityKey ?? defaultPath ?? authorityKeyPath(context.config.state);
   // Follow a symbolic link, because Kubernetes mounts the files of a Secret as links. Loading the key still checks the
   // owner and mode of the link's target.
-  const isLink = existsSync(named) && lstatSync(named).isSymbolicLink();
-  const path = isLink ? realpathSync(named) : named;
-  const passphrase = await passphraseOf(context, path);
+  const isLink = existsSync(keyPath) && lstatSync(keyPath).isSymbolicLink();
+  const path = isLink ? realpathSync(keyPath) : keyPath;
+  const passphrase = await getPassphrase(context, path);
   if (!passphrase.ok) return passphrase;
   const key = loadAuthorityKey(path, passphrase.value);
   if (key.ok) return ok(signerOf(key.value));
@@ -54,16 +55,16 @@ export async function authorityOf(
 }
 
 /**
- * Like `authorityOf`, but also checks that the key is a current authority, so that a command does not fail halfway. An
+ * Like `loadAuthority`, but also checks that the key is a current authority, so that a command does not fail halfway. An
  * outdated key in the state directory gives `key-missing`.
  */
-export async function countingAuthority(context: CommandContext): Promise<Result<Signer>> {
-  const signer = await authorityOf(context);
+export async function loadCurrentAuthority(context: CommandContext): Promise<Result<Signer>> {
+  const signer = await loadAuthority(context);
   if (!signer.ok) return signer;
-  const known = await callAgent(context.config.run, 'GET /v1/authorities');
-  if (!known.ok) return known;
+  const report = await callAgent(context.config.run, 'GET /v1/authorities');
+  if (!report.ok) return report;
   const { member } = signer.value;
-  if (known.value.authorities.some(({ key }) => key === member)) return signer;
+  if (report.value.authorities.some(({ key }) => key === member)) return signer;
   const { authorityKey } = context.command.opts<{ authorityKey?: string }>();
   if (authorityKey !== undefined) {
     return refuse(
@@ -78,7 +79,7 @@ export async function countingAuthority(context: CommandContext): Promise<Result
 }
 
 /** The most base64 bytes of entries in one request, to stay within the API's size limit. */
-const maxPortion = 60_000;
+const maxBatchBytes = 60_000;
 
 /** Has the agent of this node publish these entries, in their order. */
 export async function publish(
@@ -87,14 +88,14 @@ export async function publish(
 ): Promise<Result<unknown>> {
   const { encodeEntry } = await import('@hedgerow/core/entries');
   const encoded = entries.map((entry) => Buffer.from(encodeEntry(entry)).toString('base64'));
-  let portion: string[] = [];
+  let batch: string[] = [];
   for (const [at, entry] of encoded.entries()) {
-    portion.push(entry);
-    const length = portion.join().length + (encoded[at + 1]?.length ?? maxPortion);
-    if (length < maxPortion) continue;
-    const published = await callAgent(run, 'POST /v1/members', { entries: portion });
+    batch.push(entry);
+    const length = batch.join().length + (encoded[at + 1]?.length ?? maxBatchBytes);
+    if (length < maxBatchBytes) continue;
+    const published = await callAgent(run, 'POST /v1/members', { entries: batch });
     if (!published.ok) return published;
-    portion = [];
+    batch = [];
   }
   return ok(undefined);
 }
@@ -116,7 +117,7 @@ export function passphraseOption(command: Command): void {
  * Gets the passphrase of an authority key. Undefined if the key is not encrypted, or there is neither a passphrase file
  * nor a terminal. `open` loads a key that is not in a file. Code: `passphrase-file`.
  */
-export async function passphraseOf(
+export async function getPassphrase(
   { command, io }: PromptContext,
   path: string,
   open?: (passphrase?: string) => Result<unknown>,
@@ -126,14 +127,15 @@ export async function passphraseOf(
   const key = load();
   if (key.ok || key.error.code !== 'key-sealed') return ok(undefined);
   const { passphraseFile } = command.opts<{ passphraseFile?: string }>();
-  if (passphraseFile !== undefined) return passphraseIn(passphraseFile, (each) => load(each).ok);
+  if (passphraseFile !== undefined)
+    return readPassphraseFile(passphraseFile, (each) => load(each).ok);
   return ok(await io.promptSecret?.(`Passphrase of ${path}: `));
 }
 
 /** Gets a new passphrase. Codes: `passphrase-file`, `passphrase`, and `usage` without a file or a terminal. */
 export async function newPassphrase({ command, io }: PromptContext): Promise<Result<string>> {
   const { newPassphraseFile } = command.opts<{ newPassphraseFile?: string }>();
-  if (newPassphraseFile !== undefined) return passphraseIn(newPassphraseFile);
+  if (newPassphraseFile !== undefined) return readPassphraseFile(newPassphraseFile);
   if (io.promptSecret === undefined) {
     return refuse(
       'usage',
@@ -149,14 +151,17 @@ export async function newPassphrase({ command, io }: PromptContext): Promise<Res
 
 /**
  * Reads a passphrase from the first line of a file. Earlier versions kept a byte order mark in the passphrase, so that
- * form is returned if `opens` says that it decrypts the key.
+ * form is returned if `decrypts` says that it decrypts the key.
  */
-function passphraseIn(file: string, opens?: (passphrase: string) => boolean): Result<string> {
+function readPassphraseFile(
+  file: string,
+  decrypts?: (passphrase: string) => boolean,
+): Result<string> {
   try {
     const bytes = readInputBytes(file, 'passphrase file');
     const [passphrase = ''] = decodeInput(bytes).split(/\r?\n/, 1);
     const [undecoded = ''] = bytes.toString().split(/\r?\n/, 1);
-    if (undecoded !== passphrase && opens?.(undecoded)) return ok(undecoded);
+    if (undecoded !== passphrase && decrypts?.(undecoded)) return ok(undecoded);
     if (passphrase !== '') return ok(passphrase);
     return refuse('passphrase-file', `The first line of ${file} is empty. Nothing was changed.`);
   } catch (error) {
@@ -171,7 +176,7 @@ function passphraseIn(file: string, opens?: (passphrase: string) => boolean): Re
  * Caches an authority key that was piped in, so that it need not be stored on a member. A stream can be read only once,
  * but a command may sign several times.
  */
-const keys = new WeakMap<Command, Promise<Result<AgentKey>>>();
+const streamedKeys = new WeakMap<Command, Promise<Result<AgentKey>>>();
 
 const isStandardInput = (path: string): boolean => path === '-' || path === '/dev/stdin';
 
@@ -180,8 +185,8 @@ export function streamedKey(context: CommandContext): Promise<Result<AgentKey>> 
   const { command } = context;
   const { authorityKey: path } = command.opts<{ authorityKey?: string }>();
   if (path === undefined || !(isStandardInput(path) || isPipe(path))) return undefined;
-  const key = keys.get(command) ?? readKey(context, path);
-  keys.set(command, key);
+  const key = streamedKeys.get(command) ?? readKey(context, path);
+  streamedKeys.set(command, key);
   return key;
 }
 
@@ -207,14 +212,17 @@ async function readKey(context: CommandContext, path: string): Promise<Result<Ag
   }
   const { parseAuthorityKey } = await import('../identity/keys/index.ts');
   const open = (passphrase?: string) => parseAuthorityKey(bytes.value, source, passphrase);
-  const passphrase = await passphraseOf(context, source, open);
+  const passphrase = await getPassphrase(context, source, open);
   return passphrase.ok ? open(passphrase.value) : passphrase;
 }
 
-async function readKeyBytes({ piped, promptSecret }: Io, path: string): Promise<Result<Buffer>> {
+async function readKeyBytes(
+  { readPiped, promptSecret }: Io,
+  path: string,
+): Promise<Result<Buffer>> {
   try {
     const bytes = isStandardInput(path)
-      ? ((await piped?.('authority key')) ??
+      ? ((await readPiped?.('authority key')) ??
         Buffer.from((await promptSecret?.('Authority key (base64 -w0): ')) ?? ''))
       : readInputBytes(path, 'authority key');
     return bytes.length > 0 ? ok(bytes) : refuse('key-file', 'it is empty');
@@ -224,7 +232,7 @@ async function readKeyBytes({ piped, promptSecret }: Io, path: string): Promise<
 }
 
 /** Signs the admission of a member, or its new role. It overrides this authority's earlier admissions of that member. */
-export async function admission(
+export async function createAdmission(
   signer: Signer,
   body: Pick<AdmissionBody, 'network' | 'member' | 'role'>,
 ): Promise<SignedAdmission> {
@@ -244,32 +252,32 @@ type OrderResult = Result<{ readonly order?: Encoded<Order> }>;
  * Signs an order to forget a member or make it leave, with the key that `--authority-key` names. Without that flag, the
  * result has no order.
  */
-export async function orderOf(
+export async function signOrderIfKeyGiven(
   context: CommandContext,
   member: string,
-  what: 'forget' | 'leave',
+  action: 'forget' | 'leave',
 ): Promise<OrderResult> {
   const { config, command } = context;
   if (command.opts<{ authorityKey?: string }>().authorityKey === undefined) return ok({});
-  const signer = await authorityOf(context);
-  return signer.ok ? orderBy(signer.value, config.run, member, what) : signer;
+  const signer = await loadAuthority(context);
+  return signer.ok ? signOrderAs(signer.value, config.run, member, action) : signer;
 }
 
 /** Signs an order as this authority, for the cluster of the local agent. */
-export async function orderBy(
+export async function signOrderAs(
   signer: Signer,
   runDir: string,
   member: string,
-  what: 'forget' | 'leave',
+  action: 'forget' | 'leave',
 ): Promise<OrderResult> {
   const status = await callAgent(runDir, 'GET /v1/status');
   if (!status.ok) return status;
   const { signLeaveOrder, signOrder } = await import('@hedgerow/core/entries');
-  const sign = what === 'leave' ? signLeaveOrder : signOrder;
-  return ok({ order: inText(sign(status.value.network, signer, member)) });
+  const sign = action === 'leave' ? signLeaveOrder : signOrder;
+  return ok({ order: encodeOrder(sign(status.value.network, signer, member)) });
 }
 
 /** Encodes an order's signature as base64, for the API. */
-export function inText<T extends Order>(order: T): Encoded<T> {
+export function encodeOrder<T extends Order>(order: T): Encoded<T> {
   return { ...order, signature: Buffer.from(order.signature).toString('base64') };
 }

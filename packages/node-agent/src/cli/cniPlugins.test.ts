@@ -2,10 +2,10 @@ import { mkdirSync, mkdtempSync, readdirSync, rmSync, symlinkSync, writeFileSync
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { placeStandard } from './cniPlugins.ts';
+import { installStandardPlugins } from './cniPlugins.ts';
 
 /** Installs a `ptp` that needs glibc 2.34 and a static `loopback` on a host with these files. `-> TARGET` is a link. */
-function install(hostFiles: Readonly<Record<string, string>>, needed: readonly string[]) {
+function install(hostFiles: Readonly<Record<string, string>>, neededPlugins: readonly string[]) {
   const home = mkdtempSync(join(tmpdir(), 'hedgerow-standard-'));
   onTestFinished(() => rmSync(home, { recursive: true }));
   const bundled = { 'image/ptp': '\0GLIBC_2.34\0GLIBC_2.2.5\0', 'image/loopback': 'static' };
@@ -16,7 +16,11 @@ function install(hostFiles: Readonly<Record<string, string>>, needed: readonly s
   }
   const binDir = join(home, 'bin');
   mkdirSync(binDir, { recursive: true });
-  const result = placeStandard(join(home, 'image/hedgerow-ipam'), { binDir, root: home, needed });
+  const result = installStandardPlugins(join(home, 'image/hedgerow-ipam'), {
+    binDir,
+    root: home,
+    neededPlugins,
+  });
   const said = result.ok ? result.value.warnings.join() : result.error.message;
   const files = readdirSync(binDir, { withFileTypes: true }).filter((each) => each.isFile());
   return { ok: result.ok, said, files: files.map(({ name }) => name) };

@@ -5,7 +5,7 @@ import { dirname, join, resolve } from 'node:path';
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { namesIn } from '../support/files.ts';
 import { readInputText } from '../support/inputFile.ts';
-import { placeFile } from './placeFile.ts';
+import { installFile } from './placeFile.ts';
 
 /** The host on which CNI plugins are installed. */
 interface Host {
@@ -13,51 +13,63 @@ interface Host {
   /** The host's root directory; undefined if this process cannot see it. */
   readonly root: string | undefined;
   /** The plugins that the network names. */
-  readonly needed: readonly string[];
+  readonly neededPlugins: readonly string[];
 }
 
 /** The paths that were written, and the warnings. */
-interface Placed {
+interface InstallResult {
   readonly files: readonly string[];
   readonly warnings: readonly string[];
 }
 
-const triplet = `${process.arch === 'arm64' ? 'aarch64' : 'x86_64'}-linux-gnu`;
-const libraryDirs = [`lib/${triplet}`, 'lib64', 'lib'].flatMap((dir) => [`usr/${dir}`, dir]);
+const multiarchTriplet = `${process.arch === 'arm64' ? 'aarch64' : 'x86_64'}-linux-gnu`;
+const libraryDirs = [`lib/${multiarchTriplet}`, 'lib64', 'lib'].flatMap((dir) => [
+  `usr/${dir}`,
+  dir,
+]);
 
 /**
- * Copies the bundled standard CNI plugins that `binDir` lacks. They lie beside `own`, the path of hedgerow-ipam. It
+ * Copies the bundled standard CNI plugins that `binDir` lacks. They lie beside `ipamPluginPath`, the path of hedgerow-ipam. It
  * skips plugins that need a newer glibc than the host has. If the network needs such a plugin, it refuses and changes
  * nothing. Code: `install`.
  */
-export function placeStandard(own: string, { binDir, root, needed }: Host): Result<Placed> {
-  const bundled = readdirSync(dirname(own)).filter((name) => !name.startsWith('hedgerow'));
-  const lacking = bundled
+export function installStandardPlugins(
+  ipamPluginPath: string,
+  { binDir, root, neededPlugins }: Host,
+): Result<InstallResult> {
+  const bundled = readdirSync(dirname(ipamPluginPath)).filter(
+    (name) => !name.startsWith('hedgerow'),
+  );
+  const missing = bundled
     .filter((name) => !hasPlugin(binDir, name))
     .map((name) => {
-      const contents = readFileSync(join(dirname(own), name));
+      const contents = readFileSync(join(dirname(ipamPluginPath), name));
       return { name, contents, glibc: newestGlibc(contents) };
     });
-  const neededGlibc = Math.max(0, ...lacking.map(({ glibc }) => glibc));
-  const has = neededGlibc === 0 || root === undefined ? undefined : glibcIn(root);
-  const unfit = lacking.filter(({ glibc }) => glibc > (has ?? neededGlibc)).map(({ name }) => name);
-  const warnings = bundled.flatMap((name) => brokenLink(join(binDir, name), root) ?? []);
-  if (unfit.length > 0) {
-    const why = `the bundled plugins ${unfit.join(', ')} need glibc 2.${neededGlibc}, and this host has ${has ? `2.${has}` : 'no glibc'}`;
-    const todo =
+  const neededGlibc = Math.max(0, ...missing.map(({ glibc }) => glibc));
+  const hostGlibc = neededGlibc === 0 || root === undefined ? undefined : hostGlibcVersion(root);
+  const incompatible = missing
+    .filter(({ glibc }) => glibc > (hostGlibc ?? neededGlibc))
+    .map(({ name }) => name);
+  const warnings = bundled.flatMap((name) => brokenLinkWarning(join(binDir, name), root) ?? []);
+  if (incompatible.length > 0) {
+    const why = `the bundled plugins ${incompatible.join(', ')} need glibc 2.${neededGlibc}, and this host has ${hostGlibc ? `2.${hostGlibc}` : 'no glibc'}`;
+    const advice =
       "Install the standard CNI plugins of your distribution, or the static ones of the containernetworking/plugins project, in the host's plugin directory";
-    if (unfit.some((name) => needed.includes(name)))
-      return refuse('install', `The network cannot work: ${why}. ${todo}. Nothing was changed.`);
-    warnings.push(`${why}, so they were not installed. ${todo} if a runtime or network needs them`);
-  } else if (neededGlibc > 0 && has === undefined) {
+    if (incompatible.some((name) => neededPlugins.includes(name)))
+      return refuse('install', `The network cannot work: ${why}. ${advice}. Nothing was changed.`);
+    warnings.push(
+      `${why}, so they were not installed. ${advice} if a runtime or network needs them`,
+    );
+  } else if (neededGlibc > 0 && hostGlibc === undefined) {
     warnings.push(
       `the bundled plugins need glibc 2.${neededGlibc} on the host, whose files are not visible here. Pass a readable --host-root to check this`,
     );
   }
   const files: string[] = [];
-  for (const { name, contents } of lacking.filter(({ name }) => !unfit.includes(name))) {
+  for (const { name, contents } of missing.filter(({ name }) => !incompatible.includes(name))) {
     const target = join(binDir, name);
-    const done = placeFile(target, contents, 0o755);
+    const done = installFile(target, contents, 0o755);
     if (!done.ok) return done;
     files.push(target);
   }
@@ -76,15 +88,15 @@ function hasPlugin(binDir: string, name: string): boolean {
  * Returns a warning if `path` is a link whose target the host lacks. A relative link is not checked, because its
  * directory has another path on the host than in this container.
  */
-function brokenLink(path: string, root: string | undefined): string | undefined {
-  const target = linkAt(path);
+function brokenLinkWarning(path: string, root: string | undefined): string | undefined {
+  const target = linkTarget(path);
   if (root === undefined || !target?.startsWith('/') || existsSync(hostPath(root, target)))
     return undefined;
   return `${path} links to ${target}, which was not found on the host. To get the bundled plugin, remove the link and install again`;
 }
 
 /** The minor version of the glibc under `root`: 0 if there is none, undefined if `root` shows no system. */
-function glibcIn(root: string): number | undefined {
+function hostGlibcVersion(root: string): number | undefined {
   if (!libraryDirs.some((dir) => existsSync(hostPath(root, dir)))) return undefined;
   const found = libraryDirs.map((dir) => hostPath(root, `${dir}/libc.so.6`)).find(existsSync);
   return found === undefined ? 0 : newestGlibc(readFileSync(found));
@@ -105,22 +117,22 @@ const maxSymlinks = 40;
  */
 function hostPath(root: string, path: string): string {
   const names = path.split('/');
-  let [at, links] = ['/', 0];
+  let [current, links] = ['/', 0];
   for (let name = names.shift(); name !== undefined; name = names.shift()) {
-    const next = resolve(at, name);
-    const target = next !== '/' && links < maxSymlinks ? linkAt(join(root, next)) : undefined;
-    if (target === undefined) at = next;
+    const next = resolve(current, name);
+    const target = next !== '/' && links < maxSymlinks ? linkTarget(join(root, next)) : undefined;
+    if (target === undefined) current = next;
     else {
       links += 1;
-      if (target.startsWith('/')) at = '/';
+      if (target.startsWith('/')) current = '/';
       names.unshift(...target.split('/'));
     }
   }
-  return join(root, at);
+  return join(root, current);
 }
 
 /** The target of a symbolic link; undefined for any other path. */
-function linkAt(path: string): string | undefined {
+function linkTarget(path: string): string | undefined {
   try {
     return readlinkSync(path);
   } catch {
@@ -146,7 +158,7 @@ interface Network extends Plugin {
 }
 
 /** The CNI network file to install, and warnings about its CNI versions. */
-interface Agreed {
+interface CompatibleNetwork {
   readonly contents: Uint8Array;
   readonly warnings: readonly string[];
 }
@@ -163,7 +175,7 @@ export function pluginsOf(contents: Uint8Array): readonly string[] {
  * Limits a network file to the CNI versions that its plugins in `binDir` and all runtimes can use. A plugin fails every
  * container of a network whose version is too new for it.
  */
-export function agreedNetwork(contents: Uint8Array, binDir: string): Agreed {
+export function limitCniVersions(contents: Uint8Array, binDir: string): CompatibleNetwork {
   const network = parse(contents);
   const types = pluginsOf(contents);
   const warnings = types
@@ -172,26 +184,35 @@ export function agreedNetwork(contents: Uint8Array, binDir: string): Agreed {
   const { cniVersion: requested, cniVersions } = network;
   if (typeof requested !== 'string') return { contents, warnings };
   const listed = Array.isArray(cniVersions) ? cniVersions.map(String) : [];
-  const supported = types.map((type) => versionsOf(join(binDir, type)));
+  const supported = types.map((type) => queryCniVersions(join(binDir, type)));
   // Assume that a plugin that reports no versions supports `cniVersion`, but nothing newer.
-  const works = (version: string): boolean =>
-    supported.every((known) => known?.includes(version) ?? byAge(version, requested) <= 0);
+  const isSupported = (version: string): boolean =>
+    supported.every(
+      (known) => known?.includes(version) ?? compareVersions(version, requested) <= 0,
+    );
   // Only a plugin list can have `cniVersions`.
-  const isTooNew = Array.isArray(network.plugins) && byAge(requested, newestForAllRuntimes) > 0;
+  const isTooNew =
+    Array.isArray(network.plugins) && compareVersions(requested, newestForAllRuntimes) > 0;
   const maxVersion = isTooNew ? newestForAllRuntimes : requested;
   const older = supported
     .flatMap((known) => known ?? [])
-    .filter((each) => byAge(each, maxVersion) < 0);
-  const version = newest([maxVersion, ...older].filter(works)) ?? requested;
-  const offered = [...new Set([version, requested, ...listed])].filter(works).sort(byAge);
-  if (version === requested && listed.every(works)) return { contents, warnings };
-  const [wanted = requested, best = version] = [newest([requested, ...listed]), newest(offered)];
+    .filter((each) => compareVersions(each, maxVersion) < 0);
+  const version = newest([maxVersion, ...older].filter(isSupported)) ?? requested;
+  const offeredVersions = [...new Set([version, requested, ...listed])]
+    .filter(isSupported)
+    .sort(compareVersions);
+  if (version === requested && listed.every(isSupported)) return { contents, warnings };
+  const [wanted = requested, best = version] = [
+    newest([requested, ...listed]),
+    newest(offeredVersions),
+  ];
   warnings.push(
     best === wanted
-      ? `the network was installed with "cniVersion": "${version}" and "cniVersions": ${JSON.stringify(offered)}, which older runtimes and plugins accept too`
+      ? `the network was installed with "cniVersion": "${version}" and "cniVersions": ${JSON.stringify(offeredVersions)}, which older runtimes and plugins accept too`
       : `a plugin in ${binDir} does not report support for CNI ${wanted}, so the network was installed with version ${best}; runtimes call STATUS and GC only from 1.1.0`,
   );
-  const list = offered.length > 1 || listed.length > 0 ? { cniVersions: offered } : {};
+  const list =
+    offeredVersions.length > 1 || listed.length > 0 ? { cniVersions: offeredVersions } : {};
   const text = JSON.stringify({ ...network, cniVersion: version, ...list }, undefined, 2);
   return { contents: Buffer.from(`${text}\n`), warnings };
 }
@@ -204,7 +225,7 @@ function parse(contents: Uint8Array): Network {
  * Asks a plugin which CNI versions it supports. Undefined if it does not answer: it may be missing, or need another C
  * library than this process has.
  */
-function versionsOf(path: string): readonly string[] | undefined {
+function queryCniVersions(path: string): readonly string[] | undefined {
   const env = { CNI_COMMAND: 'VERSION' };
   try {
     const { stdout } = spawnSync(path, { input: '{"cniVersion":"0.4.0"}', env, timeout: 10_000 });
@@ -216,10 +237,10 @@ function versionsOf(path: string): readonly string[] | undefined {
 }
 
 function newest(versions: readonly string[]): string | undefined {
-  return versions.toSorted(byAge).at(-1);
+  return versions.toSorted(compareVersions).at(-1);
 }
 
-function byAge(one: string, other: string): number {
+function compareVersions(one: string, other: string): number {
   return one.localeCompare(other, 'en', { numeric: true });
 }
 
@@ -228,26 +249,31 @@ function byAge(one: string, other: string): number {
 type Program = 'hedgerow-ipam' | 'hedgerow';
 
 /** For each program: how a network file refers to it, and the default directory of such files. */
-const users: Readonly<Record<Program, { readonly names: RegExp; readonly folder: string }>> = {
-  'hedgerow-ipam': { names: /"type"\s*:\s*"hedgerow-ipam"/, folder: '/etc/cni/net.d' },
-  hedgerow: { names: /"driver"\s*:\s*"hedgerow"/, folder: '/etc/containers/networks' },
+const programReferences: Readonly<
+  Record<Program, { readonly pattern: RegExp; readonly folder: string }>
+> = {
+  'hedgerow-ipam': { pattern: /"type"\s*:\s*"hedgerow-ipam"/, folder: '/etc/cni/net.d' },
+  hedgerow: { pattern: /"driver"\s*:\s*"hedgerow"/, folder: '/etc/containers/networks' },
 };
 
-/** The network files that refer to the program, except `but`, which is being removed. Skips unreadable files. */
+/** The network files that refer to the program, except `exceptPath`, which is being removed. Skips unreadable files. */
 export function networksNeeding(
   program: Program,
   confDir: string | undefined,
-  but: string | undefined,
+  exceptPath: string | undefined,
 ): readonly string[] {
   // Ignore --conf-dir for Podman's driver, `hedgerow`, because Podman keeps its networks outside the CNI directory.
-  const named = program === 'hedgerow' ? undefined : confDir && resolve(confDir);
-  const folder = named ?? users[program].folder;
+  const customDir = program === 'hedgerow' ? undefined : confDir && resolve(confDir);
+  const folder = customDir ?? programReferences[program].folder;
   return namesIn(folder)
     .map((file) => join(folder, file))
-    .filter((path) => path !== but && users[program].names.test(textOf(path)));
+    .filter(
+      (path) =>
+        path !== exceptPath && programReferences[program].pattern.test(readTextOrEmpty(path)),
+    );
 }
 
-function textOf(path: string): string {
+function readTextOrEmpty(path: string): string {
   try {
     return readInputText(path, 'network file');
   } catch {

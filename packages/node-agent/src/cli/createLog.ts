@@ -26,8 +26,8 @@ export function createLog(level: LogLevel): Log {
 
 /** Formats a line of the JSON log as text: time, level and message, then the other fields. */
 export function lineText(line: string): string {
-  const { level, time, msg, ...about } = JSON.parse(line);
-  const fields = Object.entries(about).map(([name, value]) => `${name}=${textOf(value)}`);
+  const { level, time, msg, ...extraFields } = JSON.parse(line);
+  const fields = Object.entries(extraFields).map(([name, value]) => `${name}=${textOf(value)}`);
   const message = [msg, ...fields].join('  ');
   const entry = {
     time: new Date(time).toISOString(),

@@ -4,10 +4,15 @@ import type { DiskOverride } from '../api/index.ts';
 import type { Status } from '../contract/status.ts';
 
 /** The causes of the waiting code `start` for which the node needs its peers to confirm its disk. */
-const needsPeers: ReadonlySet<string> = new Set(['copied', 'confirmation', 'doubted', 'suspended']);
+const peerConfirmationCauses: ReadonlySet<string> = new Set([
+  'copied',
+  'confirmation',
+  'doubted',
+  'suspended',
+]);
 
 /** The override that this node waits for, if any. Code: `quarantined`, if a confirmation is unsafe or cannot help. */
-export function overrideFor(status: Status): Result<DiskOverride | undefined> {
+export function neededOverride(status: Status): Result<DiskOverride | undefined> {
   const { alarms, waiting, notices = [], recovery = [] } = status;
   if (recovery.some(({ action }) => action === 'adopt')) return ok('adopt');
   const obstacle = alarms.find(({ code }) =>
@@ -15,15 +20,15 @@ export function overrideFor(status: Status): Result<DiskOverride | undefined> {
   );
   if (obstacle !== undefined)
     return refuse('quarantined', `Cannot confirm this disk: ${obstacle.message}`);
-  const waits =
-    waiting.some(({ code, cause = '' }) => code === 'start' && needsPeers.has(cause)) ||
+  const awaitsPeers =
+    waiting.some(({ code, cause = '' }) => code === 'start' && peerConfirmationCauses.has(cause)) ||
     notices.some(({ code, cause }) => code === 'state-copied' && cause === 'unconfirmed');
-  return ok(waits ? 'alone' : undefined);
+  return ok(awaitsPeers ? 'alone' : undefined);
 }
 
 /** Refuses an override that the node does not wait for. Codes: `quarantined`, `not-confirmed`. */
 export function checkOverride(status: Status, override: DiskOverride): Result<void> {
-  const needed = overrideFor(status);
+  const needed = neededOverride(status);
   if (!needed.ok) return needed;
   if (needed.value === override) return ok(undefined);
   return refuse(

@@ -6,27 +6,32 @@ import { defaultRunDir } from '@hedgerow/core/claims';
 import { defaultCheckIntervalMs, defaultEngine, runDriver } from '../integrations/docker/index.ts';
 import { defaultStateDir } from './config/places.ts';
 import { processIo, writeLine } from './io.ts';
-import { isPlainStart } from './plainStart.ts';
+import { isDefaultStart } from './plainStart.ts';
 
 const stderr = 2;
 
 /** Returns a log method that writes JSON lines like the agent's. `level` is pino's number for the level. */
-function lineOf(level: number): (fields: object, msg: string) => void {
+function createLogMethod(level: number): (fields: object, msg: string) => void {
   return (fields, msg) => {
     writeLine(stderr, JSON.stringify({ level, time: Date.now(), ...fields, msg }));
   };
 }
 
-const log = { debug: () => undefined, info: lineOf(30), warn: lineOf(40), error: lineOf(50) };
+const log = {
+  debug: () => undefined,
+  info: createLogMethod(30),
+  warn: createLogMethod(40),
+  error: createLogMethod(50),
+};
 
-if (isPlainStart(process.argv.slice(2), process.env)) {
-  const places = { runDir: defaultRunDir, stateDir: defaultStateDir, engine: defaultEngine };
-  const ended = await runDriver(
-    { ...places, checkIntervalMs: defaultCheckIntervalMs, log },
+if (isDefaultStart(process.argv.slice(2), process.env)) {
+  const paths = { runDir: defaultRunDir, stateDir: defaultStateDir, engine: defaultEngine };
+  const result = await runDriver(
+    { ...paths, checkIntervalMs: defaultCheckIntervalMs, log },
     processIo().untilStopped,
   );
-  if (!ended.ok) {
-    writeLine(stderr, `hedgerow: ${ended.error.message}`);
+  if (!result.ok) {
+    writeLine(stderr, `hedgerow: ${result.error.message}`);
     process.exitCode = 1;
   }
 } else {

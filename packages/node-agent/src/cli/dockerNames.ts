@@ -23,10 +23,14 @@ export async function withDockerNames<T extends Row & { readonly address?: strin
   rows: readonly T[],
 ): Promise<readonly (T & Row)[]> {
   const networks = rows.some(isUnnamed) ? await readAllNetworks(defaultEngine) : undefined;
-  const all = networks?.ok ? [...networks.value.values()].flatMap((each) => each.endpoints) : [];
+  const endpoints = networks?.ok
+    ? [...networks.value.values()].flatMap((each) => each.endpoints)
+    : [];
   return rows.map((row) => {
-    const same = all.filter(({ mac }) => mac && mac.replaceAll(':', '-') === row.container);
-    const found = same.find(({ address }) => address === (row.address ?? address));
+    const sameMac = endpoints.filter(
+      ({ mac }) => mac && mac.replaceAll(':', '-') === row.container,
+    );
+    const found = sameMac.find(({ address }) => address === (row.address ?? address));
     return found ? { ...row, pod: found.name } : row;
   });
 }

@@ -23,7 +23,7 @@ export interface LiveAddress {
 }
 
 /** The node's directories, and the command line that may turn off the checks for live addresses. */
-interface Place {
+interface CheckContext {
   readonly config: Pick<CommandContext['config'], 'run' | 'state'>;
   readonly command?: Command | undefined;
 }
@@ -31,20 +31,23 @@ interface Place {
 const maxListed = 8;
 
 /** True if the operator has turned off the checks for live addresses of an earlier cluster. */
-export function ignoresLive(command: Command | undefined): boolean {
+export function ignoresLiveAddresses(command: Command | undefined): boolean {
   return command?.opts<{ ignoreLiveAddresses?: boolean }>().ignoreLiveAddresses === true;
 }
 
 /** Refuses pools that contain a live allocation of this machine. Codes: `live-addresses`, `run-directory`. */
-export function checkBeforeInit({ config, command }: Place, pools: readonly Pool[]): Result<void> {
+export function checkBeforeInit(
+  { config, command }: CheckContext,
+  pools: readonly Pool[],
+): Result<void> {
   if (isExempt({ config, command }) || pools.every((pool) => pool.durable)) return ok(undefined);
   const live = liveAllocations(config.run);
   if (!live.ok) return live;
-  const inside = insidePools(live.value, pools);
-  if (inside.length === 0) return ok(undefined);
+  const overlapping = insidePools(live.value, pools);
+  if (overlapping.length === 0) return ok(undefined);
   return refuse(
     'live-addresses',
-    `Containers on this machine still have addresses that an earlier cluster allocated: ${liveText(inside)}. A new cluster would ` +
+    `Containers on this machine still have addresses that an earlier cluster allocated: ${liveAddressesText(overlapping)}. A new cluster would ` +
       "allocate them again. Stop that cluster's containers on every host, or restore its state directory, or choose a pool that " +
       'does not overlap. Nothing was changed.',
   );
@@ -54,20 +57,20 @@ export function checkBeforeInit({ config, command }: Place, pools: readonly Pool
  * Refuses the token of any cluster but the one that made this machine's live allocations. A token does not list the pools, so
  * overlap cannot be checked here. Codes: `live-addresses`, `run-directory`.
  */
-export function checkBeforeJoin({ config, command }: Place, token: string): Result<void> {
-  const read = decodeToken(token);
+export function checkBeforeJoin({ config, command }: CheckContext, token: string): Result<void> {
+  const decoded = decodeToken(token);
   // Let a malformed token pass. The join itself refuses it, after checking the state directory.
-  if (!read.ok) return ok(undefined);
+  if (!decoded.ok) return ok(undefined);
   const earlier = earlierCluster(config.run);
-  if (isExempt({ config, command }) || earlier === read.value.invitation.network)
+  if (isExempt({ config, command }) || earlier === decoded.value.invitation.network)
     return ok(undefined);
   const live = liveAllocations(config.run);
   if (!live.ok) return live;
   if (live.value.length === 0) return ok(undefined);
-  const whose = earlier ? `another cluster (${earlier})` : 'an earlier cluster';
+  const clusterText = earlier ? `another cluster (${earlier})` : 'an earlier cluster';
   return refuse(
     'live-addresses',
-    `Containers on this machine still have addresses that ${whose} allocated: ${liveText(live.value)}. If the token's cluster has a ` +
+    `Containers on this machine still have addresses that ${clusterText} allocated: ${liveAddressesText(live.value)}. If the token's cluster has a ` +
       'pool with these addresses, any of its hosts can allocate them again, so stop these containers now. If it has no such pool, or ' +
       'is the same cluster, run "hedgerow join" with --ignore-live-addresses. Nothing was changed.',
   );
@@ -77,16 +80,16 @@ export function checkBeforeJoin({ config, command }: Place, token: string): Resu
  * Warns of containers on this machine that have addresses in the new pools, from any allocator. It also warns of
  * containers that it cannot inspect.
  */
-export async function liveWarnings(all: readonly Pool[]): Promise<readonly string[]> {
+export async function liveAddressWarnings(all: readonly Pool[]): Promise<readonly string[]> {
   const pools = all.filter((pool) => !pool.durable);
   if (pools.length === 0) return [];
   const { addresses, unseen } = await addressesSeen();
   const live = addresses.map(({ address, path }) => ({ address, holder: path ?? 'a container' }));
   const warnings = pools.flatMap((pool) => {
-    const inside = insidePools(live, [pool]);
-    if (inside.length === 0) return [];
+    const overlapping = insidePools(live, [pool]);
+    if (overlapping.length === 0) return [];
     return [
-      `Containers on this machine already have addresses of pool ${pool.name}: ${liveText(inside)}. Hedgerow can allocate them again. ` +
+      `Containers on this machine already have addresses of pool ${pool.name}: ${liveAddressesText(overlapping)}. Hedgerow can allocate them again. ` +
         `Before any network uses the pool, stop these containers, or run "hedgerow migration begin ${pool.name}" and "hedgerow import". ` +
         '--migrating fences a pool from its creation.',
     ];
@@ -115,7 +118,7 @@ export function insidePools(
 }
 
 /** The first few addresses with their holders, and the number of the others. */
-export function liveText(live: readonly LiveAddress[]): string {
+export function liveAddressesText(live: readonly LiveAddress[]): string {
   const named = live.map(({ address, holder }) => `${formatAddress(address)} (${holder})`);
   return listed(named, maxListed);
 }
@@ -124,8 +127,8 @@ export function liveText(live: readonly LiveAddress[]): string {
  * True if the check for live addresses is turned off, or the state directory has a member. `init` and `join` refuse
  * such a directory anyway, and `memberIn` looks for its containers.
  */
-function isExempt({ config, command }: Place): boolean {
-  return ignoresLive(command) || !checkUnused(config.state).ok;
+function isExempt({ config, command }: CheckContext): boolean {
+  return ignoresLiveAddresses(command) || !checkUnused(config.state).ok;
 }
 
 /**
@@ -134,13 +137,13 @@ function isExempt({ config, command }: Place): boolean {
 function liveAllocations(runDir: string): Result<readonly LiveAddress[]> {
   // A system without /proc has no boot id, and so no agent has served containers on it.
   if (!existsSync('/proc/self')) return ok([]);
-  const place = runPlace(runDir, readBootId());
-  if (place === undefined) return ok([]);
-  const found = listAttachments(nodeFiles, place);
+  const runPaths = runPlace(runDir, readBootId());
+  if (runPaths === undefined) return ok([]);
+  const found = listAttachments(nodeFiles, runPaths);
   if (found === 'ENOENT' || found === 'ENOTDIR') return ok([]);
   if (typeof found === 'string') {
     const why = 'so addresses of an earlier cluster cannot be ruled out';
-    return refuse('run-directory', `Cannot read ${place.boot} (${found}), ${why}. Run as root.`);
+    return refuse('run-directory', `Cannot read ${runPaths.boot} (${found}), ${why}. Run as root.`);
   }
   return ok(
     found.flatMap(({ attachment, claims }) =>
@@ -149,7 +152,7 @@ function liveAllocations(runDir: string): Result<readonly LiveAddress[]> {
         const { netns, sight } = record;
         if (sight && namespaceState(machineNamespaces, netns, sight.directory) === 'gone')
           return [];
-        const holder = podOf(nodeFiles, place, attachment) ?? ownerText(attachment);
+        const holder = podOf(nodeFiles, runPaths, attachment) ?? ownerText(attachment);
         return [{ address: held.address, holder }];
       }),
     ),

@@ -19,7 +19,7 @@ import {
   verify,
   writeKey,
 } from '../identity/keys/index.ts';
-import { envIn, type Ran, runCommand } from './testCli.ts';
+import { type CommandOutput, envIn, runCommand } from './testCli.ts';
 
 const plan: ForgetReport = {
   member: '12D3b',
@@ -86,7 +86,7 @@ async function serve(parts: {
 }
 
 /** Runs a command. `typed` is the user's input at the terminal, if there is one. */
-function hedgerow(args: string, typed?: string): Promise<Ran> {
+function hedgerow(args: string, typed?: string): Promise<CommandOutput> {
   return runCommand(args.split(' '), envIn(base), typed === undefined ? {} : { typed });
 }
 
@@ -271,7 +271,7 @@ test('the forget prompt warns if the member seems to be running', async () => {
 
 describe('an authority key on standard input', () => {
   const raw = Buffer.from(keyToBytes(authority));
-  const piping = (piped: Buffer, ...more: string[]): Promise<Ran> =>
+  const piping = (piped: Buffer, ...more: string[]): Promise<CommandOutput> =>
     runCommand(
       [...'forget birch --unsafe --yes --authority-key -'.split(' '), ...more],
       envIn(base),

@@ -9,28 +9,28 @@ import { callAgent } from '../api/index.ts';
 import type { ForgetReport } from '../contract/departures.ts';
 import { nameOrId } from '../support/text.ts';
 import { forceCommand, keyLostText } from '../wording/removals.ts';
-import type { Caller, CommandContext } from './commands/types.ts';
+import type { CallerContext, CommandContext } from './commands/types.ts';
 import { mountedKeyFile } from './config/places.ts';
 import { runbookPath } from './manual.ts';
 
 /** Every message about a force-forget includes this on a host that lacks the authority key. */
-export const keyNeeded: string =
+export const keyNeededAdvice: string =
   'This host has no authority key. To remove a dead host, pass your saved copy of authority.key, from the first host, with --authority-key FILE.';
 
 /** Says what still works if no copy of the authority key exists. */
-export function keyLost(): string {
+export function keyLostAdvice(): string {
   return keyLostText(runbookPath);
 }
 
 /** Returns the path of the authority key, if the state directory has one. */
-export async function storedKeyPath({ config }: Caller): Promise<string | undefined> {
+export async function storedKeyPath({ config }: CallerContext): Promise<string | undefined> {
   const { authorityKeyPath } = await import('../agent/index.ts');
   const path = authorityKeyPath(config.state);
   return existsSync(path) ? path : undefined;
 }
 
 /** Returns the key that a force-forget uses without `--authority-key`: the stored one, or that of the manager's pod. */
-export async function forceKeyPath(caller: Caller): Promise<string | undefined> {
+export async function forceForgetKeyPath(caller: CallerContext): Promise<string | undefined> {
   const stored = await storedKeyPath(caller);
   return stored ?? (existsSync(mountedKeyFile) ? mountedKeyFile : undefined);
 }
@@ -39,7 +39,10 @@ export async function forceKeyPath(caller: Caller): Promise<string | undefined> 
  * Finds the member to forget by its name or id. If several members share the name, as after a machine was replaced, the
  * name selects the only current member that is not connected.
  */
-export async function findLost(runDir: string, text: string): Promise<Result<ForgetReport>> {
+export async function findMemberToForget(
+  runDir: string,
+  text: string,
+): Promise<Result<ForgetReport>> {
   const found = await callAgent(runDir, 'GET /v1/forget', { member: text });
   if (found.ok || found.error.code !== 'ambiguous') return found;
   const members = await callAgent(runDir, 'GET /v1/members');
@@ -55,14 +58,14 @@ export async function findLost(runDir: string, text: string): Promise<Result<For
  * Checks a name given with `--now`, which may be meant for a former member whose successor has the same name. It
  * refuses if the successor is connected, and otherwise prints a note.
  */
-export async function checkNamesake(
+export async function checkReusedName(
   { config, io }: CommandContext,
   name: string,
 ): Promise<Result<void>> {
   const members = await callAgent(config.run, 'GET /v1/members');
-  const named = members.ok ? members.value.filter((each) => each.name === name) : [];
-  const former = named.filter(({ isGone }) => isGone).map(({ member }) => member);
-  const current = named.filter(({ isGone }) => !isGone);
+  const sameName = members.ok ? members.value.filter((each) => each.name === name) : [];
+  const former = sameName.filter(({ isGone }) => isGone).map(({ member }) => member);
+  const current = sameName.filter(({ isGone }) => !isGone);
   if (former.length === 0 || current.length === 0) return ok(undefined);
   if (current.every(({ connected }) => connected))
     return refusal('connected', 'successor', { member: name, former });
@@ -80,13 +83,13 @@ export async function checkQuorum(
   if (preview === undefined || preview.forceWith.length === 0) return ok(undefined);
   // Do not refuse with `--yes`, because a script may start a `forget` that waits for the guardians to return.
   if (yes && preview.hasGuardians) return ok(undefined);
-  const isKeyStored = (await forceKeyPath(context)) !== undefined;
+  const isKeyStored = (await forceForgetKeyPath(context)) !== undefined;
   const command = forceCommand(preview.forceWith, isKeyStored);
   const why = forgetRefusalText('needs-force', { member: nameOrId(report), command });
   if (isKeyStored || authorityKey) return refusedBecause(report, why);
   return refuse(
     'refused',
-    `${nameOrId(report)} was not forgotten. ${keyNeeded}\n${why}. Nothing was changed.\n${keyLost()}`,
+    `${nameOrId(report)} was not forgotten. ${keyNeededAdvice}\n${why}. Nothing was changed.\n${keyLostAdvice()}`,
   );
 }
 
@@ -119,13 +122,13 @@ export async function checkOperator(
   const keys = await callAgent(config.run, 'GET /v1/authorities');
   if (!status.ok || !members.ok || !keys.ok) return ok(undefined);
   const self = status.value.member;
-  const able = members.value.filter(({ role, isGone }) => role === 'operator' && !isGone);
+  const liveOperators = members.value.filter(({ role, isGone }) => role === 'operator' && !isGone);
   if (
-    able.some(({ member }) => member === self) ||
+    liveOperators.some(({ member }) => member === self) ||
     keys.value.authorities.some(({ key }) => key === self)
   )
     return ok(undefined);
-  const operators = able.filter(({ member }) => member !== lost.member).map(nameOrId);
+  const operators = liveOperators.filter(({ member }) => member !== lost.member).map(nameOrId);
   return refusedBecause(lost, forgetRefusalText('not-operator', { operators }));
 }
 
@@ -134,11 +137,12 @@ export async function checkOperator(
  * the agent decides later.
  */
 export async function checkAuthority(
-  { config }: Caller,
+  { config }: CallerContext,
   signer: string | undefined,
 ): Promise<Result<void>> {
-  const known = await callAgent(config.run, 'GET /v1/authorities');
-  if (!known.ok || known.value.authorities.some(({ key }) => key === signer)) return ok(undefined);
+  const report = await callAgent(config.run, 'GET /v1/authorities');
+  if (!report.ok || report.value.authorities.some(({ key }) => key === signer))
+    return ok(undefined);
   return refuse(
     'not-authority',
     `The key ${signer} is not an authority of this cluster. Pass the correct file with --authority-key. Nothing was changed.`,

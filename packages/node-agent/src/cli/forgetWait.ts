@@ -13,7 +13,7 @@ import { readRoster } from './roster.ts';
  * report. A non-interactive `forget` waits only with `--wait`, because the refusal is the only warning to a script that
  * the member may merely be cut off.
  */
-export async function waitOutContact(
+export async function waitForContactExpiry(
   { config, command, io }: CommandContext,
   first: ForgetReport,
 ): Promise<Result<ForgetReport>> {
@@ -24,23 +24,23 @@ export async function waitOutContact(
   io.err(
     `waiting: ${nameOrId(first)} has only just stopped answering, and counts as running for up to ${timeText(leftMs)} more. Check meanwhile that it is off.`,
   );
-  const isOver = (report: ForgetReport): boolean => {
+  const isWaitOver = (report: ForgetReport): boolean => {
     const beforeMs = leftMs;
     leftMs = contactLeftMs(report);
     return leftMs === 0 || leftMs > beforeMs;
   };
   const { member } = first;
-  return waitFor(() => callAgent(config.run, 'GET /v1/forget', { member }), isOver, leftMs);
+  return waitFor(() => callAgent(config.run, 'GET /v1/forget', { member }), isWaitOver, leftMs);
 }
 
 /** The pause before a refused `forget` is ordered again, in milliseconds. */
-const retryMs = 5_000;
+const retryDelayMs = 5_000;
 
 /**
  * Pauses, and returns true, if `--wait` should repeat a refused `forget`. An agent that has had no contact with the
  * member since its start cannot tell in advance for how long the guardians count it as running.
  */
-export async function waitToRepeat(
+export async function waitBeforeRetry(
   { config, command }: CommandContext,
   member: string,
 ): Promise<boolean> {
@@ -53,7 +53,7 @@ export async function waitToRepeat(
   const report = await callAgent(config.run, 'GET /v1/forget', { member });
   if (!step?.waitMs || step.hasFailed || !report.ok || report.value.lastHeardMs !== null)
     return false;
-  await sleep(Math.min(retryMs, step.waitMs));
+  await sleep(Math.min(retryDelayMs, step.waitMs));
   return true;
 }
 

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { Command } from 'commander';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import type { Io } from './io.ts';
-import { readTokenInput, tokenFrom } from './joining.ts';
+import { readToken, readTokenInput } from './joining.ts';
 
 let home: string;
 let warnings: string[];
@@ -23,7 +23,7 @@ function given(argument?: string, file?: string, input = '') {
     input: async () => input,
     untilStopped: async () => '',
   };
-  return tokenFrom({ argument, file }, io);
+  return readToken({ argument, file }, io);
 }
 
 const token = { ok: true, value: 'hedgerow2-token' };

@@ -8,7 +8,7 @@ interface Condition {
 }
 
 /** The value that replaces the option or the pool command in a condition's advice, by code and cause, or by code. */
-const values: Readonly<Record<string, string>> = {
+const helmValues: Readonly<Record<string, string>> = {
   'routing/off': 'config.routes',
   'route/encryption': 'config.routes',
   'no-offline-blocks/unset': 'config.pin-blocks',
@@ -27,12 +27,12 @@ const values: Readonly<Record<string, string>> = {
 
 /** The lines that name the Helm values for these conditions. Only the chart's pods, which have HELM_RELEASE, get any. */
 export function helmLines(env: Io['env'], conditions: readonly Condition[]): readonly string[] {
-  const named = conditions.flatMap(
-    ({ code = '', cause }) => values[`${code}/${cause}`] ?? values[code] ?? [],
+  const valueNames = conditions.flatMap(
+    ({ code = '', cause }) => helmValues[`${code}/${cause}`] ?? helmValues[code] ?? [],
   );
-  if (!env['HELM_RELEASE'] || named.length === 0) return [];
+  if (!env['HELM_RELEASE'] || valueNames.length === 0) return [];
   return [
     '',
-    `Helm owns the options and pools here. Where the advice changes one, set the Helm value ${[...new Set(named)].join(' or ')}.`,
+    `Helm owns the options and pools here. Where the advice changes one, set the Helm value ${[...new Set(valueNames)].join(' or ')}.`,
   ];
 }

@@ -1,15 +1,15 @@
 import { expect, it } from 'vitest';
 import { allOptions } from './config/index.ts';
-import { inFlags } from './inFlags.ts';
+import { withFlagNames } from './inFlags.ts';
 
 it('command line messages show library options as flags, and keep other words in backquotes', () => {
-  expect(inFlags('choose another with `stateDir`, or run `hedgerow join`; see `docs`')).toBe(
+  expect(withFlagNames('choose another with `stateDir`, or run `hedgerow join`; see `docs`')).toBe(
     'choose another with --state, or run `hedgerow join`; see `docs`',
   );
 });
 
 it("leaves a user's text unchanged", () => {
-  expect(inFlags('"laptop `member`" has `constructor`: add `force`')).toBe(
+  expect(withFlagNames('"laptop `member`" has `constructor`: add `force`')).toBe(
     '"laptop `member`" has `constructor`: add --force',
   );
 });
@@ -17,7 +17,7 @@ it("leaves a user's text unchanged", () => {
 it.each(['alone', 'adopt'])(
   'advice to start with `%s` becomes `hedgerow confirm-disk` on the command line',
   (option) => {
-    expect(inFlags(`start the agent once with \`${option}\`.`)).toBe(
+    expect(withFlagNames(`start the agent once with \`${option}\`.`)).toBe(
       'run `hedgerow confirm-disk`.',
     );
   },
@@ -26,5 +26,5 @@ it.each(['alone', 'adopt'])(
 it("the agent's options are translated to flags that the command line accepts", () => {
   const keys = new Set(allOptions.map(({ key }) => `--${key}`));
   const options = ['stateDir', 'runDir', 'listen', 'advertise', 'nodeAddresses'];
-  for (const option of options) expect(keys).toContain(inFlags(`\`${option}\``));
+  for (const option of options) expect(keys).toContain(withFlagNames(`\`${option}\``));
 });

@@ -39,7 +39,7 @@ const flags: Readonly<Record<string, string>> = {
  * Replaces each library option that a message names in backquotes, such as `stateDir`, with its flag. It is for one
  * error, diagnostic or log message, never for a command's result. A user's text in double quotes stays as it is.
  */
-export function inFlags(text: string): string {
+export function withFlagNames(text: string): string {
   return text
     .replace(/start the agent once with `(adopt|alone)`/g, 'run `hedgerow confirm-disk`')
     .replace(/"(?:[^"\\\n]|\\.)*"|`(\w+)`/g, (word, name = '') =>
@@ -52,16 +52,16 @@ export function inFlags(text: string): string {
  * library options.
  */
 export function agentOptions(config: Config, log: Log): AgentOptions {
-  const options = { ...toAgentOptions(config), log: flagged(log), reword: inFlags };
+  const options = { ...toAgentOptions(config), log: logWithFlagNames(log), reword: withFlagNames };
   return withUpCheck(options, () => isManagedByUp(config.state));
 }
 
 /** Wraps a log so that its messages name flags instead of options. */
-function flagged(log: Log): Log {
+function logWithFlagNames(log: Log): Log {
   return {
-    debug: (fields, message) => log.debug(fields, inFlags(message)),
-    info: (fields, message) => log.info(fields, inFlags(message)),
-    warn: (fields, message) => log.warn(fields, inFlags(message)),
-    error: (fields, message) => log.error(fields, inFlags(message)),
+    debug: (fields, message) => log.debug(fields, withFlagNames(message)),
+    info: (fields, message) => log.info(fields, withFlagNames(message)),
+    warn: (fields, message) => log.warn(fields, withFlagNames(message)),
+    error: (fields, message) => log.error(fields, withFlagNames(message)),
   };
 }

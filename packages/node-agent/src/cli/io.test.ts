@@ -1,11 +1,11 @@
 import { PassThrough } from 'node:stream';
 import { expect, it } from 'vitest';
-import { lineFrom } from './io.ts';
+import { promptLine } from './io.ts';
 
 /** What a question gives when these keys are pressed. */
 function pressed(keys: string): Promise<string> {
   const [input, output] = [new PassThrough(), new PassThrough()];
-  const line = lineFrom({ input, output, terminal: true }, 'Type elm to go on: ');
+  const line = promptLine({ input, output, terminal: true }, 'Type elm to go on: ');
   input.write(keys);
   return line;
 }

@@ -18,13 +18,13 @@ export interface Io {
   /**
    * Prints data without replacing the names of library options with flags. It is present only if `out` replaces them.
    */
-  readonly verbatim?: (text: string) => void;
+  readonly printVerbatim?: (text: string) => void;
   /** Replaces the text on the screen. Absent if standard output is not a terminal. */
   readonly redraw?: (text: string) => void;
   /** Reads a token: all of standard input or, on a terminal, one line after a prompt. */
   input(): Promise<string>;
   /** Reads the file that is piped to standard input; absent where that is a terminal. */
-  readonly piped?: (kind: InputKind) => Promise<Buffer>;
+  readonly readPiped?: (kind: InputKind) => Promise<Buffer>;
   /** Prompts for one line. Absent if standard input is not a terminal. */
   readonly ask?: (question: string) => Promise<string>;
   /** Like `ask`, but hides the input. */
@@ -36,14 +36,14 @@ export interface Io {
 }
 
 /** Prompts for one line. Returns an empty string if the input ends first, as with Ctrl+C or Ctrl+D. */
-export async function lineFrom(where: ReadLineOptions, question: string): Promise<string> {
-  const terminal = createInterface(where);
+export async function promptLine(streams: ReadLineOptions, question: string): Promise<string> {
+  const terminal = createInterface(streams);
   const ended = new Promise<undefined>((resolve) =>
     terminal.once('close', () => resolve(undefined)),
   );
   try {
     const typed = await Promise.race([terminal.question(question).catch(() => undefined), ended]);
-    if (typed === undefined) where.output?.write('\n');
+    if (typed === undefined) streams.output?.write('\n');
     return typed ?? '';
   } finally {
     terminal.close();
@@ -52,13 +52,13 @@ export async function lineFrom(where: ReadLineOptions, question: string): Promis
 
 /** Prompts on stderr, so that stdout contains only the command's result. */
 function prompt(question: string): Promise<string> {
-  return lineFrom({ input: process.stdin, output: process.stderr }, question);
+  return promptLine({ input: process.stdin, output: process.stderr }, question);
 }
 
 async function promptSecret(question: string): Promise<string> {
   process.stderr.write(question);
-  const nowhere = new Writable({ write: (_bytes, _encoding, done) => done() });
-  const typed = await lineFrom({ input: process.stdin, output: nowhere, terminal: true }, '');
+  const nullOutput = new Writable({ write: (_bytes, _encoding, done) => done() });
+  const typed = await promptLine({ input: process.stdin, output: nullOutput, terminal: true }, '');
   process.stderr.write('\n');
   return typed;
 }
@@ -85,7 +85,7 @@ export function processIo(): Io {
       process.stdin.isTTY === true ? prompt('Token: ') : readInputStream(process.stdin, 'token'),
     ...(process.stdin.isTTY === true
       ? { ask: prompt, promptSecret }
-      : { piped: (kind: InputKind) => readStreamBytes(process.stdin, kind) }),
+      : { readPiped: (kind: InputKind) => readStreamBytes(process.stdin, kind) }),
     setTitle: (title) => {
       process.title = title;
     },

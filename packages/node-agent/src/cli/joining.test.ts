@@ -1,6 +1,6 @@
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { expect, test } from 'vitest';
-import { untilJoined } from './joining.ts';
+import { joinWithRetries } from './joining.ts';
 
 /** Tries to join with these tokens. The join succeeds once `refusals` are used up. */
 async function tried(
@@ -9,7 +9,7 @@ async function tried(
   isFile = true,
 ) {
   const [given, told, left] = [[...tokens], [] as string[], [...refusals]];
-  const result = await untilJoined({
+  const result = await joinWithRetries({
     token: async () => (given.length > 1 ? given.shift() : given[0]) as Result<string>,
     isFile,
     join: async (token) => {
@@ -18,7 +18,7 @@ async function tried(
     },
     onFirstRetry: (why) => told.push(why),
     waitMs: 10_000,
-    pauseMs: 1,
+    retryDelayMs: 1,
   });
   return { result, told, left };
 }
@@ -49,14 +49,14 @@ test('join retries a member that is too busy to answer, even without a waiting t
     const code = answers.shift();
     return code === undefined ? ok('joined') : refuse(code, code);
   };
-  const rest = { isFile: false, join, onFirstRetry: () => undefined, waitMs: 0, pauseMs: 1 };
-  expect(await untilJoined({ token: async () => ok('good'), ...rest })).toEqual(ok('joined'));
+  const rest = { isFile: false, join, onFirstRetry: () => undefined, waitMs: 0, retryDelayMs: 1 };
+  expect(await joinWithRetries({ token: async () => ok('good'), ...rest })).toEqual(ok('joined'));
 });
 
 test('join returns the last refusal at its timeout', async () => {
   const join = async () => refuse('refused', 'nobody listens');
-  const rest = { isFile: false, join, onFirstRetry: () => undefined, waitMs: 20, pauseMs: 5 };
-  expect(await untilJoined({ token: async () => ok('good'), ...rest })).toMatchObject({
+  const rest = { isFile: false, join, onFirstRetry: () => undefined, waitMs: 20, retryDelayMs: 5 };
+  expect(await joinWithRetries({ token: async () => ok('good'), ...rest })).toMatchObject({
     error: { code: 'refused' },
   });
 });

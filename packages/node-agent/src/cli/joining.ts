@@ -7,11 +7,11 @@ import type { Agent } from '../agent/index.ts';
 import { fileErrorText } from '../support/fileErrorText.ts';
 import { readInputText } from '../support/inputFile.ts';
 import { type Config, parseDuration } from './config/index.ts';
-import { inFlags } from './inFlags.ts';
+import { withFlagNames } from './inFlags.ts';
 import type { Io } from './io.ts';
 
 /** Refusals that may clear without action, as when the network comes up, a sponsor starts or the token file appears. */
-const passing: ReadonlySet<string> = new Set([
+const transientCodes: ReadonlySet<string> = new Set([
   'failed',
   'no-answer',
   'no-sponsor',
@@ -22,19 +22,19 @@ const passing: ReadonlySet<string> = new Set([
   'unreachable',
 ]);
 /** The codes of join failures that a new token can resolve. The join is retried if its token comes from a file. */
-const renewed: ReadonlySet<string> = new Set([
+const staleTokenCodes: ReadonlySet<string> = new Set([
   'token-expired',
   'token-revoked',
   'token-used',
   'wrong-key',
 ]);
 
-/** Refusals that a busy sponsor causes when many nodes join. They are retried for `busyMs` even without `--wait`. */
-const busy: ReadonlySet<string> = new Set(['failed', 'no-answer', 'not-hedgerow']);
-const busyMs = 15_000;
+/** Refusals that a busy sponsor causes when many nodes join. They are retried for `busyRetryWindowMs` even without `--wait`. */
+const busySponsorCodes: ReadonlySet<string> = new Set(['failed', 'no-answer', 'not-hedgerow']);
+const busyRetryWindowMs = 15_000;
 
-/** Options of `untilJoined`. */
-interface Trying<T> {
+/** Options of `joinWithRetries`. */
+interface JoinRetryOptions<T> {
   /** Reads the token. With `isFile`, it is called again before each retry. */
   readonly token: () => Promise<Result<string>>;
   readonly isFile: boolean;
@@ -44,26 +44,26 @@ interface Trying<T> {
   /** Called with the message of the first refusal that is retried. */
   readonly onFirstRetry: (why: string) => void;
   readonly waitMs: number;
-  readonly pauseMs?: number;
+  readonly retryDelayMs?: number;
 }
 
 /** Tries to join until that succeeds, fails permanently, or the time is up. Returns the last result. */
-export async function untilJoined<T>(trying: Trying<T>): Promise<Result<T>> {
-  const { isFile, join, known, onFirstRetry, waitMs, pauseMs = 2_000 } = trying;
+export async function joinWithRetries<T>(options: JoinRetryOptions<T>): Promise<Result<T>> {
+  const { isFile, join, known, onFirstRetry, waitMs, retryDelayMs = 2_000 } = options;
   const startedMs = performance.now();
-  let token = await trying.token();
+  let token = await options.token();
   for (let tries = 1; ; tries += 1) {
     const joined = token.ok ? await join(token.value) : token;
     if (joined.ok) return joined;
     const { code, message } = joined.error;
-    const mayPass = passing.has(code) || (isFile && renewed.has(code));
-    const maxWaitMs = busy.has(code) ? Math.max(waitMs, busyMs) : waitMs;
-    if (!mayPass || performance.now() + pauseMs > startedMs + maxWaitMs) return joined;
+    const isRetryable = transientCodes.has(code) || (isFile && staleTokenCodes.has(code));
+    const maxWaitMs = busySponsorCodes.has(code) ? Math.max(waitMs, busyRetryWindowMs) : waitMs;
+    if (!isRetryable || performance.now() + retryDelayMs > startedMs + maxWaitMs) return joined;
     if (tries === 1) onFirstRetry(message);
-    await sleep(pauseMs);
-    const there = await known?.();
-    if (there?.ok === true && there.value !== undefined) return ok(there.value);
-    if (isFile) token = await trying.token();
+    await sleep(retryDelayMs);
+    const existing = await known?.();
+    if (existing?.ok === true && existing.value !== undefined) return ok(existing.value);
+    if (isFile) token = await options.token();
   }
 }
 
@@ -77,7 +77,7 @@ export function waitOption(command: Command): void {
 }
 
 /** The value of `--wait` in milliseconds. Code: `usage`. */
-export function waitMsOf(command: Command): Result<number> {
+export function parseWaitOption(command: Command): Result<number> {
   const { wait } = command.opts<{ wait: string }>();
   const waitMs = parseDuration(wait);
   if (waitMs !== undefined) return ok(waitMs);
@@ -113,25 +113,25 @@ export function readTokenInput(command: Command, io: Io): Promise<Result<string>
   if (command.args.length > 0) io.setTitle?.(`hedgerow ${command.name()}`);
   const { tokenFile: file } = command.opts<{ tokenFile?: string }>();
   const variable = file === undefined ? tokenInEnvironment(io) : undefined;
-  return tokenFrom({ argument: command.args[0] ?? variable, file }, io);
+  return readToken({ argument: command.args[0] ?? variable, file }, io);
 }
 
 /** Reads the token from the given source. Refusals: `usage`, `token-file`. */
-export async function tokenFrom(source: TokenSource, io: Io): Promise<Result<string>> {
-  const text = await textFrom(source, io);
+export async function readToken(source: TokenSource, io: Io): Promise<Result<string>> {
+  const text = await readTokenText(source, io);
   if (!text.ok) return text;
   const { findToken } = await import('../identity/token/index.ts');
   return ok(findToken(text.value));
 }
 
-async function textFrom({ argument, file }: TokenSource, io: Io): Promise<Result<string>> {
+async function readTokenText({ argument, file }: TokenSource, io: Io): Promise<Result<string>> {
   if ((argument === undefined) === (file === undefined)) {
     return refuse(
       'usage',
       'Pass exactly one token: as an argument, as - for standard input, or with --token-file. Without these, HEDGEROW_TOKEN is read.',
     );
   }
-  if (file !== undefined) return tokenIn(file, io);
+  if (file !== undefined) return readTokenFile(file, io);
   if (argument !== '-') return ok(argument ?? '');
   try {
     return ok(await io.input());
@@ -143,7 +143,7 @@ async function textFrom({ argument, file }: TokenSource, io: Io): Promise<Result
   }
 }
 
-function tokenIn(file: string, io: Io): Result<string> {
+function readTokenFile(file: string, io: Io): Result<string> {
   try {
     const text = readInputText(file, 'token');
     if ((statSync(file).mode & 0o077) !== 0) {
@@ -164,38 +164,45 @@ function tokenIn(file: string, io: Io): Result<string> {
 /** How often a forgotten node checks whether its containers have ended. */
 const containerCheckIntervalMs = 2_000;
 /** How long one start tries to join. After that it fails, and the service manager restarts it. */
-const waitMs = 600_000;
+const rejoinTimeoutMs = 600_000;
 
 /**
  * Joins the cluster before the agent starts, if `--rejoin` is set and the state directory has no member or a forgotten
  * one. A forgotten member whose containers still run is not replaced, so that its agent starts and raises an alarm.
  */
-export async function joinAgain({ rejoin, state, run }: Config, io: Io): Promise<Result<unknown>> {
+export async function rejoinIfForgotten(
+  { rejoin, state, run }: Config,
+  io: Io,
+): Promise<Result<unknown>> {
   const { finishReplacing, joinAsNewMember, findStoredMember } = await import('../agent/index.ts');
   if (rejoin === undefined) return finishReplacing(state);
-  const there = findStoredMember({ stateDir: state, runDir: run, replaceableEnds: ['forgotten'] });
-  if (!there.ok) return there.error.code === 'in-use' ? ok(undefined) : there;
-  if (there.value !== undefined) return ok(undefined);
+  const existing = findStoredMember({
+    stateDir: state,
+    runDir: run,
+    replaceableEnds: ['forgotten'],
+  });
+  if (!existing.ok) return existing.error.code === 'in-use' ? ok(undefined) : existing;
+  if (existing.value !== undefined) return ok(undefined);
   const { checkBeforeJoin } = await import('./earlierCluster.ts');
-  return untilJoined({
-    token: () => tokenFrom({ argument: undefined, file: rejoin }, io),
+  return joinWithRetries({
+    token: () => readToken({ argument: undefined, file: rejoin }, io),
     isFile: true,
     join: async (token) => {
-      const clear = checkBeforeJoin({ config: { run, state } }, token);
-      return clear.ok ? joinAsNewMember({ stateDir: state, token }) : clear;
+      const precheck = checkBeforeJoin({ config: { run, state } }, token);
+      return precheck.ok ? joinAsNewMember({ stateDir: state, token }) : precheck;
     },
     onFirstRetry: (why) =>
-      io.err(`Cannot join yet, retrying for ${waitMs / 60_000}m: ${inFlags(why)}`),
-    waitMs,
+      io.err(`Cannot join yet, retrying for ${rejoinTimeoutMs / 60_000}m: ${withFlagNames(why)}`),
+    waitMs: rejoinTimeoutMs,
   });
 }
 
 /** Resolves once the node is forgotten and its last container has ended. Without `--rejoin`, it never resolves. */
-export function untilFree(running: Agent, { rejoin, run }: Config): Promise<'forgotten'> {
+export function waitUntilRejoinable(agent: Agent, { rejoin, run }: Config): Promise<'forgotten'> {
   return new Promise((resolve) => {
     if (rejoin === undefined) return;
     let timer: NodeJS.Timeout | undefined;
-    running.on('alarm', async ({ code }) => {
+    agent.on('alarm', async ({ code }) => {
       if (code !== 'forgotten' || timer !== undefined) return;
       const { liveContainerNames } = await import('../agent/index.ts');
       timer ??= setInterval(() => {
@@ -212,7 +219,7 @@ export function untilFree(running: Agent, { rejoin, run }: Config): Promise<'for
  * The result of `agent --rejoin` once the node is forgotten and its last container has ended. It is a failure, so that
  * the service manager restarts the agent.
  */
-export const forgottenEnd: Result<never> = refuse(
+export const forgottenRefusal: Result<never> = refuse(
   'forgotten',
   'The cluster has forgotten this host, and no container uses its addresses any more. The next start makes it a new member.',
 );

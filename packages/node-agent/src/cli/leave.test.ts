@@ -10,7 +10,7 @@ import type { AddressReport } from '../contract/addresses.ts';
 import type { LeaveReport } from '../contract/departures.ts';
 import type { NodeReport, Status } from '../contract/status.ts';
 import { tunnelNetwork } from '../support/holderNames.ts';
-import { envIn, type Ran, runCommand } from './testCli.ts';
+import { type CommandOutput, envIn, runCommand } from './testCli.ts';
 
 let base: string;
 let server: ApiServer | undefined;
@@ -46,7 +46,7 @@ async function serve(reports: readonly LeaveReport[], first?: Result<LeaveReport
   server = started.value;
 }
 
-function hedgerow(args: string): Promise<Ran> {
+function hedgerow(args: string): Promise<CommandOutput> {
   return runCommand(args.split(' '), envIn(base));
 }
 

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { checkLeave, checkLeaveOf } from './leaveCheck.ts';
+import { checkLeave, checkRemoteLeave } from './leaveCheck.ts';
 import type { Roster } from './roster.ts';
 
 /** Each letter is a member, `a` is this node, and a capital does not answer. From three up, all guard each other. */
@@ -63,7 +63,7 @@ it.each([
 ])(
   'a remote leave of b is allowed, or refused with a reason, in the cluster %s (capitals are unreachable) with %j',
   (letters, more, verdict) => {
-    const checked = checkLeaveOf(rosterOf(letters, more), 'b');
+    const checked = checkRemoteLeave(rosterOf(letters, more), 'b');
     expect(checked.ok ? 'may leave' : checked.error.message).toMatch(verdict);
   },
 );

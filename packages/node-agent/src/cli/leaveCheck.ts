@@ -5,8 +5,8 @@ import { refusal } from '@hedgerow/core/internal/diagnostics';
 import type { MemberReport } from '../contract/members.ts';
 import type { Status } from '../contract/status.ts';
 import { nameOrId, timeText } from '../support/text.ts';
-import type { Caller } from './commands/types.ts';
-import { removalOf } from './readiness.ts';
+import type { CallerContext } from './commands/types.ts';
+import { removalAlarmCode } from './readiness.ts';
 import { type Roster, readRoster } from './roster.ts';
 
 type Command = 'leave' | 'down';
@@ -29,7 +29,7 @@ const alternatives: Readonly<Record<Command, string>> = {
  * Waits up to `timeoutMs` until this node could finish a leave. Fails with `cannot-leave`, or with the agent's error.
  */
 export async function waitUntilAbleToLeave(
-  { config, io }: Caller,
+  { config, io }: CallerContext,
   command: Command,
   timeoutMs: number,
 ): Promise<Result<void>> {
@@ -38,15 +38,15 @@ export async function waitUntilAbleToLeave(
   for (let round = 0; ; round++) {
     const roster = await readRoster(config.run);
     if (!roster.ok) return roster;
-    const able = checkLeave(roster.value, command);
-    if (able.ok) return able;
+    const verdict = checkLeave(roster.value, command);
+    if (verdict.ok) return verdict;
     const leftMs = holdDownLeftMs(roster.value.status);
     if (round === 0 && leftMs !== undefined && leftMs < timeoutMs) {
       const when = leftMs === 0 ? 'once this host has probed them' : `in ${timeText(leftMs)}`;
       io.err(`waiting: the addresses of a forgotten host can be reused ${when}`);
       maxWaitMs = timeoutMs;
     }
-    const { code, message } = able.error;
+    const { code, message } = verdict.error;
     if (performance.now() - startedMs >= maxWaitMs)
       return refuse(code, `${message} Nothing was changed. ${alternatives[command]}`);
     await sleep(500);
@@ -59,7 +59,7 @@ export function checkLeave(roster: Roster, command: Command): Result<void> {
   const { state, guardians } = status;
   // Skip the check in these states, in which `leave` begins nothing: it only waits, or the agent refuses it.
   if (command === 'leave' && ['leaving', 'quarantined'].includes(state)) return ok(undefined);
-  if (removalOf(status)) return ok(undefined);
+  if (removalAlarmCode(status)) return ok(undefined);
   const others = members.filter(({ member, name }) => member !== status.member && name !== '');
   const staying = others.filter((each) => !unreachable.includes(each));
   if (others.length > 0 && staying.length === 0) return blockedBy('no-recipient', others);
@@ -83,20 +83,20 @@ export function checkLeave(roster: Roster, command: Command): Result<void> {
 }
 
 /** Checks another member's leave from this node's view, which lacks that member's hold-downs and unfinished grants. */
-export function checkLeaveOf(
+export function checkRemoteLeave(
   { status, members, unreachable }: Roster,
   member: string,
 ): Result<void> {
-  const leaver = members.find((each) => each.member === member);
+  const leavingMember = members.find((each) => each.member === member);
   // Skip the check for an unknown or unreachable member, because the agent refuses an order that it cannot deliver.
-  if (leaver === undefined || unreachable.includes(leaver)) return ok(undefined);
-  const node = nameOrId(leaver);
-  const { members: guardians = [], quorum = 0 } = leaver.guardians ?? {};
+  if (leavingMember === undefined || unreachable.includes(leavingMember)) return ok(undefined);
+  const node = nameOrId(leavingMember);
+  const { members: guardians = [], quorum = 0 } = leavingMember.guardians ?? {};
   const missing = unreachable.filter((each) => guardians.includes(each.member));
   if (missing.length > 0 && guardians.length - missing.length < quorum)
     return refusal('cannot-leave', 'guardians', { node, members: missing.map(nameOrId) });
   const staying = members.filter(
-    (each) => each !== leaver && each.name !== '' && !unreachable.includes(each),
+    (each) => each !== leavingMember && each.name !== '' && !unreachable.includes(each),
   );
   const dependants = unreachable.filter((each) => each.guardians?.members.includes(member));
   if (dependants.length > 0 && staying.length < minGuardians)

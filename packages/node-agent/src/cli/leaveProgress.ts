@@ -5,7 +5,7 @@ import { callAgent } from '../api/index.ts';
 import type { LeaveReport } from '../contract/departures.ts';
 import { probeNetwork, tunnelNetwork } from '../support/holderNames.ts';
 import { waitFor } from './ask.ts';
-import type { Caller } from './commands/types.ts';
+import type { CallerContext } from './commands/types.ts';
 
 type Reason = LeaveReport['waiting'][number];
 
@@ -14,7 +14,7 @@ type Reason = LeaveReport['waiting'][number];
  * waiting once, even if its numbers change. It prints routine reasons only at the timeout.
  */
 export async function followLeave(
-  { config, io }: Caller,
+  { config, io }: CallerContext,
   timeoutMs: number,
 ): Promise<Result<LeaveReport>> {
   const printed = new Set<string>();

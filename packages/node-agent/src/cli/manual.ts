@@ -7,7 +7,7 @@ import type { Status } from '../contract/status.ts';
  * The directories that may contain `docs/`, relative to the program's bundle. The first applies to the Debian package,
  * the archive and the image, and the second to the npm package.
  */
-const places = ['../../share/doc/hedgerow', '..'];
+const docRoots = ['../../share/doc/hedgerow', '..'];
 
 /**
  * Returns the installed path of a runbook such as `docs/runbooks/clone.md#steps`, so that `hedgerow status` prints a
@@ -16,7 +16,7 @@ const places = ['../../share/doc/hedgerow', '..'];
 export function runbookPath(runbook: string, bundleDir: string = import.meta.dirname): string {
   // The image has no program that shows a file, so a pod names the page as in the repository.
   if (process.env['KUBERNETES_SERVICE_HOST']) return runbook;
-  const paths = places.map((place) => join(bundleDir, place, runbook));
+  const paths = docRoots.map((root) => join(bundleDir, root, runbook));
   return paths.find((path) => existsSync(path.replace(/#[\w-]*$/, ''))) ?? runbook;
 }
 

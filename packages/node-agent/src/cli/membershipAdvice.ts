@@ -5,7 +5,7 @@ import { printable } from '../support/text.ts';
 import type { CommandContext } from './commands/types.ts';
 
 /** Prints the notice with this code to standard error, if the agent reports it. */
-export async function advise(
+export async function printMembershipNotice(
   { config, io }: CommandContext,
   code: 'one-operator' | 'few-keys',
 ): Promise<void> {

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { agreedNetwork } from './cniPlugins.ts';
+import { limitCniVersions } from './cniPlugins.ts';
 
 const old = ['0.3.1', '0.4.0'];
 const middle = [...old, '1.0.0'];
@@ -39,7 +39,7 @@ it.each([
   }
   const rest = { name: 'pods', plugins: [{ type: 'ptp' }, { type: 'portmap' }] };
   const file = Buffer.from(JSON.stringify({ ...given, ...rest }));
-  const { contents, warnings } = agreedNetwork(file, binDir);
+  const { contents, warnings } = limitCniVersions(file, binDir);
   expect(JSON.parse(Buffer.from(contents).toString())).toEqual({ ...expected, ...rest });
   expect(warnings).toHaveLength(warned);
 });

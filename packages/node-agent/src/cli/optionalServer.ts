@@ -10,7 +10,7 @@ export interface Closable {
 }
 
 /** The pause after a failed start. Milliseconds. */
-const retryMs = 5_000;
+const retryDelayMs = 5_000;
 
 /** The server that the option `http` or `ui` asks for. */
 export class OptionalServer implements Closable {
@@ -51,7 +51,7 @@ export class OptionalServer implements Closable {
     const problem = warning('server-down', 'start', { option, detail: started.error.message });
     if (problem.message !== this.problem?.message) this.#log.error({}, warningText(problem));
     this.problem = problem;
-    this.#retry = setTimeout(() => void this.start(), retryMs);
+    this.#retry = setTimeout(() => void this.start(), retryDelayMs);
     return undefined;
   }
 }

@@ -5,7 +5,7 @@ import {
   type Config,
   commonOptions,
   defaultConfigFile,
-  defaultOf,
+  defaultText,
   loadConfig,
   type OptionSpec,
 } from './config/index.ts';
@@ -25,8 +25,8 @@ export function addCommonOptions(command: Command): Command {
 
 function flagOf(spec: OptionSpec): Option {
   const { key, kind, value, help } = spec;
-  const standard = defaultOf(spec);
-  const text = standard === undefined ? help : `${help} (default: ${standard})`;
+  const defaultValue = defaultText(spec);
+  const text = defaultValue === undefined ? help : `${help} (default: ${defaultValue})`;
   // Give the parser no default, because it would override the environment and the file.
   const option = new Option(kind === 'switch' ? `--${key}` : `--${key} <${value}>`, text);
   if (kind === 'list') option.argParser(collect);
@@ -37,14 +37,18 @@ function flagOf(spec: OptionSpec): Option {
  * Returns the command's option values together with those of its parent commands, because common options may also
  * precede the command's name.
  */
-export function valuesOf(command: Command): Readonly<Record<string, unknown>> {
-  const before = command.parent === null ? {} : valuesOf(command.parent);
-  return { ...before, ...command.opts() };
+export function optionValues(command: Command): Readonly<Record<string, unknown>> {
+  const inherited = command.parent === null ? {} : optionValues(command.parent);
+  return { ...inherited, ...command.opts() };
 }
 
 /** Loads the configuration of a command that takes these options, and prints its warnings. Refusals: `config`. */
-export function configOf(command: Command, options: readonly OptionSpec[], io: Io): Result<Config> {
-  const values = valuesOf(command);
+export function loadCommandConfig(
+  command: Command,
+  options: readonly OptionSpec[],
+  io: Io,
+): Result<Config> {
+  const values = optionValues(command);
   const flags: Record<string, unknown> = {};
   for (const { key } of [...options, ...commonOptions]) {
     const value = values[camelCase(key)];

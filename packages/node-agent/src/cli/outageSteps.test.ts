@@ -10,7 +10,7 @@ import type { AgentHandle } from '../api/index.ts';
 import { startApi } from '../api/server.ts';
 import { removalStep } from '../api/testAgent.ts';
 import type { Status } from '../contract/status.ts';
-import type { Caller } from './commands/types.ts';
+import type { CallerContext } from './commands/types.ts';
 import { stepsToShow } from './outageSteps.ts';
 import { healthText } from './text/healthText.ts';
 
@@ -62,7 +62,7 @@ async function printed({
     nodes: members,
     ...more,
   } as unknown as Status;
-  const caller = { config: { run: folder, state: folder }, io: { env } } as Caller;
+  const caller = { config: { run: folder, state: folder }, io: { env } } as CallerContext;
   const recovery = await stepsToShow(caller, status, isVerbose);
   return healthText({ ...status, recovery }, false, isVerbose).join('\n');
 }

@@ -4,13 +4,13 @@ import type { RemovalStep } from '../contract/departures.ts';
 import type { RecoveryStatus, Status } from '../contract/status.ts';
 import { isOutage, outageRoster, outageSteps, stepsIn } from '../wording/outageSteps.ts';
 import { advisedSteps, maxAdvisedHosts, type Roster } from '../wording/removals.ts';
-import type { Caller } from './commands/types.ts';
-import { forceKeyPath } from './forgetAdvice.ts';
+import type { CallerContext } from './commands/types.ts';
+import { forceForgetKeyPath } from './forgetAdvice.ts';
 import { runbookPath } from './manual.ts';
 
 /** Returns the steps of `outageSteps` if missing hosts are the only fault, and otherwise the agent's plan. */
 export async function stepsToShow(
-  caller: Caller,
+  caller: CallerContext,
   status: Status,
   isVerbose = false,
 ): Promise<readonly RecoveryStatus[]> {
@@ -18,7 +18,7 @@ export async function stepsToShow(
 }
 
 async function chooseSteps(
-  caller: Caller,
+  caller: CallerContext,
   status: Status,
   isVerbose: boolean,
 ): Promise<readonly RecoveryStatus[]> {
@@ -28,13 +28,13 @@ async function chooseSteps(
   if (!members.ok) return plan;
   const roster = outageRoster(status, members.value);
   if (roster === undefined) return plan;
-  const removals = await removalsOf(caller.config.run, roster);
-  const isKeyStored = (await forceKeyPath(caller)) !== undefined;
+  const removals = await fetchRemovalSteps(caller.config.run, roster);
+  const isKeyStored = (await forceForgetKeyPath(caller)) !== undefined;
   return outageSteps(roster, removals, { isKeyStored, isVerbose, locate: runbookPath });
 }
 
 /** Asks the agent how each unreachable host can be forgotten. It changes nothing. */
-export async function removalsOf(
+export async function fetchRemovalSteps(
   runDir: string,
   { unreachable }: Roster,
 ): Promise<readonly RemovalStep[]> {

@@ -5,7 +5,7 @@ import { writeDurably } from '../support/disk.ts';
 import { fileErrorText } from '../support/fileErrorText.ts';
 
 /** Replaces `target` atomically and durably. Code: `install`. */
-export function placeFile(target: string, contents: Uint8Array, mode: number): Result<void> {
+export function installFile(target: string, contents: Uint8Array, mode: number): Result<void> {
   try {
     writeDurably(target, contents, mode);
     return ok(undefined);

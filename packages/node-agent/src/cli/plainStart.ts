@@ -7,12 +7,12 @@ import { readInputText } from '../support/inputFile.ts';
 import { defaultConfigFile, upConfigFile } from './config/places.ts';
 
 /** Matches the name of an option that affects the driver, outside YAML comments. */
-const mattering = /^[^#\n]*\b(run|state|log[-_]*level|json)\b/im;
+const driverOptionPattern = /^[^#\n]*\b(run|state|log[-_]*level|json)\b/im;
 
 /**
  * True if no argument, variable or configuration file overrides the driver's defaults. `args` omits node and the script.
  */
-export function isPlainStart(
+export function isDefaultStart(
   args: readonly string[],
   env: Readonly<Record<string, string | undefined>>,
   file: string = defaultConfigFile,
@@ -25,7 +25,7 @@ export function isPlainStart(
 
 function keepsDefaults(file: string): boolean {
   try {
-    return !mattering.test(readInputText(file, 'configuration file'));
+    return !driverOptionPattern.test(readInputText(file, 'configuration file'));
   } catch (error) {
     return (error as NodeJS.ErrnoException).code === 'ENOENT';
   }

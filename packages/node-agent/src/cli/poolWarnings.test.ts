@@ -1,7 +1,7 @@
 import { must } from '@hedgerow/core';
 import { parsePoolSpec } from '@hedgerow/core/pool';
 import { expect, test } from 'vitest';
-import { crowdWarnings, strandingNotes } from './poolWarnings.ts';
+import { capacityWarnings, strandedAddressNotes } from './poolWarnings.ts';
 
 test.each([
   ['a=10.0.0.0/16', 40, undefined],
@@ -20,7 +20,7 @@ test.each([
 ])(
   'the pool %s gets a warning only if it has too few blocks for %s nodes',
   (spec, members, warning) => {
-    const [text = '', ...more] = crowdWarnings([must(parsePoolSpec(spec))], members);
+    const [text = '', ...more] = capacityWarnings([must(parsePoolSpec(spec))], members);
     expect(more).toEqual([]);
     if (warning === undefined) expect(text).toBe('');
     else expect(text).toMatch(warning);
@@ -38,6 +38,6 @@ test.each([
 ])(
   'the pool %s gets a note on stranded addresses only if its blocks are large for its size',
   (spec, note) => {
-    expect(strandingNotes([must(parsePoolSpec(spec))]).join()).toMatch(note);
+    expect(strandedAddressNotes([must(parsePoolSpec(spec))]).join()).toMatch(note);
   },
 );

@@ -5,30 +5,33 @@ import { bookPool } from '@hedgerow/core/book';
 import { warningText } from '@hedgerow/core/internal/diagnostics';
 import { automaticSpans, countSpans, usableBlocks } from '@hedgerow/core/internal/pool';
 import type { Pool } from '@hedgerow/core/pool';
-import { smallPool } from './text/scattered.ts';
+import { smallPoolSize } from './text/scattered.ts';
 
 /**
  * A pool with at least this many addresses per node gets no warning about stranded addresses, because most nodes use
  * fewer.
  */
-const plenty = 256;
+const ampleAddressesPerNode = 256;
 /** With this many blocks per node, few addresses are stranded in partly used blocks. */
-const fineBlocks = 32;
-const coarseBlocks = 16;
+const targetBlocksPerNode = 32;
+const minBlocksPerNode = 16;
 
 /**
  * Counts the addresses that the pool can allocate automatically, the blocks that contain them, and the addresses in one
  * block. A disabled pool is measured as if it were enabled.
  */
-function measure({ disabled: _, ...pool }: Pool): Record<'addresses' | 'blocks' | 'size', number> {
-  const book = bookPool(pool);
+function measurePool({
+  disabled: _,
+  ...pool
+}: Pool): Record<'addresses' | 'blocks' | 'size', number> {
+  const layout = bookPool(pool);
   return {
-    addresses: Number(countSpans(automaticSpans(book, book.prefix))),
-    blocks: usableBlocks(book).reduce(
+    addresses: Number(countSpans(automaticSpans(layout, layout.prefix))),
+    blocks: usableBlocks(layout).reduce(
       (sum, { length }) => sum + 2 ** (pool.blockLength - length),
       0,
     ),
-    size: sizeNumber({ ...book.prefix, length: pool.blockLength }),
+    size: sizeNumber({ ...layout.prefix, length: pool.blockLength }),
   };
 }
 
@@ -36,32 +39,34 @@ function measure({ disabled: _, ...pool }: Pool): Record<'addresses' | 'blocks' 
  * Warns of each pool that is too small, or has too few blocks, for this many members. Returns no warning if `members`
  * is unknown.
  */
-export function crowdWarnings(
+export function capacityWarnings(
   pools: readonly Pool[],
   members: number | undefined,
 ): readonly string[] {
   if (members === undefined) return [];
   return pools.flatMap((pool) => {
-    const { blocks, size } = measure(pool);
+    const { blocks, size } = measurePool(pool);
     const mayStrand =
-      size > 1 && blocks * size < plenty * members && blocks < coarseBlocks * members;
+      size > 1 &&
+      blocks * size < ampleAddressesPerNode * members &&
+      blocks < minBlocksPerNode * members;
     if (blocks === 0 || (blocks >= members && !mayStrand)) return [];
-    const has = `pool ${pool.name}: ${pool.prefix} has ${blocks} blocks of /${pool.blockLength} for ${members} hosts, so`;
+    const summary = `pool ${pool.name}: ${pool.prefix} has ${blocks} blocks of /${pool.blockLength} for ${members} hosts, so`;
     const why =
       blocks < members
         ? 'some hosts will have no addresses to allocate'
         : `once it is nearly full, up to ${(size - 1) * (members - 1)} free addresses can be stranded in open blocks of hosts that do not need them`;
     const bits = bitsOf(bookPool(pool).prefix.family);
-    const finer = Math.min(
+    const finerBlockLength = Math.min(
       bits,
-      pool.blockLength + Math.ceil(Math.log2((fineBlocks * members) / blocks)),
+      pool.blockLength + Math.ceil(Math.log2((targetBlocksPerNode * members) / blocks)),
     );
-    const wider = pool.range === undefined ? 'a larger prefix' : 'a wider range';
+    const widerText = pool.range === undefined ? 'a larger prefix' : 'a wider range';
     const advice =
-      finer > pool.blockLength
-        ? `Create it with block=${finer}, or use ${wider}.`
-        : `Use ${wider}.`;
-    return [`${has} ${why}. ${advice} The block size cannot be changed later.`];
+      finerBlockLength > pool.blockLength
+        ? `Create it with block=${finerBlockLength}, or use ${widerText}.`
+        : `Use ${widerText}.`;
+    return [`${summary} ${why}. ${advice} The block size cannot be changed later.`];
   });
 }
 
@@ -69,11 +74,11 @@ export function crowdWarnings(
  * Notes how many free addresses of a small pool can be stuck in other nodes' open blocks. There is no note for a large
  * pool, or for single-address blocks.
  */
-export function strandingNotes(pools: readonly Pool[]): readonly string[] {
+export function strandedAddressNotes(pools: readonly Pool[]): readonly string[] {
   return pools.flatMap((pool) => {
-    const { addresses, blocks, size } = measure(pool);
+    const { addresses, blocks, size } = measurePool(pool);
     const maxStranded = Math.min(size, addresses) - 1;
-    if (pool.durable || maxStranded < 1 || addresses >= smallPool || pool.subnet === 'block')
+    if (pool.durable || maxStranded < 1 || addresses >= smallPoolSize || pool.subnet === 'block')
       return [];
     const layoutText = `its ${addresses} usable addresses lie in ${blocks === 1 ? 'one block' : `${blocks} blocks`} of /${pool.blockLength}`;
     const nodes = blocks === 1 ? 'one host' : `${blocks} hosts`;

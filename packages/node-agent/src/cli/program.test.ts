@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { envIn, type Ran, runCommand } from './testCli.ts';
+import { type CommandOutput, envIn, runCommand } from './testCli.ts';
 
 let base = '';
 beforeAll(() => {
@@ -12,7 +12,7 @@ beforeAll(() => {
 afterAll(() => rmSync(base, { recursive: true }));
 
 /** Runs a command on a host without state or an agent. */
-function hedgerow(args: string): Promise<Ran> {
+function hedgerow(args: string): Promise<CommandOutput> {
   return runCommand(args === '' ? [] : args.split(' '), envIn(base));
 }
 

@@ -28,7 +28,7 @@ const groups: Readonly<Record<string, string>> = {
 type Screen = Pick<Io, 'out' | 'err' | 'width'>;
 
 /**
- * Builds the parser for all commands, each of which calls `run`. The parser throws `WrongUsage` for bad input. Given
+ * Builds the parser for all commands, each of which calls `run`. The parser throws `UsageError` for bad input. Given
  * `firstWord` of the command line, it omits the commands that cannot match.
  */
 export function createProgram(
@@ -36,7 +36,7 @@ export function createProgram(
   run: (spec: CommandSpec, command: Command) => Promise<void>,
   firstWord?: string,
 ): Command {
-  const needed = reachableFrom(firstWord);
+  const needed = commandsStartingWith(firstWord);
   const width = (): number => io.width ?? 100;
   const program = new Command('hedgerow')
     .description('IP address management for containers on many hosts, with no central store')
@@ -44,11 +44,13 @@ export function createProgram(
     .helpOption('-h, --help', 'show this help')
     // Apply each option to the command that it follows, because `key` and `key rotate` take the same options.
     .enablePositionalOptions()
-    .configureHelp({ formatHelp: (command, help) => helpPage(nameOf(command), command, help) })
+    .configureHelp({
+      formatHelp: (command, help) => helpPage(fullCommandName(command), command, help),
+    })
     .configureOutput({
       writeOut: (text) => io.out(text.trimEnd()),
       writeErr: (text) => io.err(text.trimEnd()),
-      // Suppress commander's error messages. `explain` replaces them.
+      // Suppress commander's error messages. `parseErrorText` replaces them.
       outputError: () => undefined,
       getOutHelpWidth: width,
       getErrHelpWidth: width,
@@ -57,8 +59,8 @@ export function createProgram(
   for (const [heading, specs] of Object.entries(sections)) {
     program.commandsGroup(heading);
     for (const spec of specs.filter((each) => needed.includes(each))) {
-      const parent = spec.group === undefined ? program : groupOf(program, spec.group);
-      const command = speaking(parent.command(spec.usage)).description(spec.help);
+      const parent = spec.group === undefined ? program : ensureGroup(program, spec.group);
+      const command = withUsageErrors(parent.command(spec.usage)).description(spec.help);
       addOptions(command, spec.options ?? []);
       spec.setUp?.(command);
       addCommonOptions(command);
@@ -66,10 +68,10 @@ export function createProgram(
     }
   }
   program.commandsGroup('Help');
-  const help = speaking(program.command('help [command...]')).description(
+  const help = withUsageErrors(program.command('help [command...]')).description(
     'show the help of a command',
   );
-  help.action((words: readonly string[]) => helpOf(program, words));
+  help.action((words: readonly string[]) => printHelp(program, words));
   return asGroup(program);
 }
 
@@ -77,21 +79,23 @@ export function createProgram(
  * Selects the commands that begin with this word, because defining all takes a tenth of a short run. If none matches,
  * it returns all, which help and suggestions need.
  */
-function reachableFrom(firstWord: string | undefined): readonly CommandSpec[] {
+function commandsStartingWith(firstWord: string | undefined): readonly CommandSpec[] {
   if (firstWord === '--version' || firstWord === '-V') return [];
-  const named = commands.filter(({ group, usage }) => (group ?? usage.split(' ')[0]) === firstWord);
-  return named.length > 0 ? named : commands;
+  const matching = commands.filter(
+    ({ group, usage }) => (group ?? usage.split(' ')[0]) === firstWord,
+  );
+  return matching.length > 0 ? matching : commands;
 }
 
-/** Makes the command throw `WrongUsage` for a parse error. Requested help still throws commander's own error. */
-function speaking(command: Command): Command {
+/** Makes the command throw `UsageError` for a parse error. Requested help still throws commander's own error. */
+function withUsageErrors(command: Command): Command {
   return command.allowExcessArguments(false).exitOverride((error) => {
-    throw error.exitCode === 0 ? error : new WrongUsage(command, explain(command, error));
+    throw error.exitCode === 0 ? error : new UsageError(command, parseErrorText(command, error));
   });
 }
 
 /** Finds or creates a group of commands. A group may also be a command itself, as `key` is. */
-function groupOf(program: Command, name: string): Command {
+function ensureGroup(program: Command, name: string): Command {
   const found = program.commands.find((command) => command.name() === name);
   if (found !== undefined) return found;
   return asGroup(addCommonOptions(program.command(name).description(groups[name] ?? '')));
@@ -99,7 +103,7 @@ function groupOf(program: Command, name: string): Command {
 
 /** Makes a group report a missing or unknown command. By default, commander would complain about the options first. */
 function asGroup(group: Command): Command {
-  return speaking(group)
+  return withUsageErrors(group)
     .usage('[options] <command>')
     .allowUnknownOption()
     .allowExcessArguments()
@@ -108,24 +112,26 @@ function asGroup(group: Command): Command {
       return '';
     })
     .action(() => {
-      const [typed] = group.args;
-      checkCommand(group, typed);
-      if (typed !== undefined) throw new WrongUsage(group, unknownOption(group, typed));
+      const [typedWord] = group.args;
+      checkCommand(group, typedWord);
+      if (typedWord !== undefined) throw new UsageError(group, unknownOption(group, typedWord));
       group.outputHelp({ error: true });
       const problem =
-        group.parent === null ? 'No command was given.' : `${nameOf(group)} needs a command.`;
-      throw new WrongUsage(group, problem);
+        group.parent === null
+          ? 'No command was given.'
+          : `${fullCommandName(group)} needs a command.`;
+      throw new UsageError(group, problem);
     });
 }
 
-/** Throws `WrongUsage` if the word is neither a command of the group nor an option. */
-function checkCommand(group: Command, typed = '-'): void {
-  const isKnown = group.commands.some((command) => command.name() === typed);
-  if (isKnown || typed.startsWith('-')) return;
-  throw new WrongUsage(group, unknownCommand(group, typed));
+/** Throws `UsageError` if the word is neither a command of the group nor an option. */
+function checkCommand(group: Command, typedWord = '-'): void {
+  const isKnown = group.commands.some((command) => command.name() === typedWord);
+  if (isKnown || typedWord.startsWith('-')) return;
+  throw new UsageError(group, unknownCommand(group, typedWord));
 }
 
-function helpOf(program: Command, words: readonly string[]): never {
+function printHelp(program: Command, words: readonly string[]): never {
   let found = program;
   for (const word of words) {
     checkCommand(found, word);
@@ -137,73 +143,73 @@ function helpOf(program: Command, words: readonly string[]): never {
 // The code below replaces commander's usage errors with messages that include suggestions.
 
 /** A usage error. It is an exception, because commander offers no other way to abort parsing. */
-export class WrongUsage extends Error {
+export class UsageError extends Error {
   readonly refusal: Refusal;
 
   constructor(command: Command, problem: string) {
-    const message = `${problem} See: ${nameOf(command)} --help`;
+    const message = `${problem} See: ${fullCommandName(command)} --help`;
     super(message);
     this.refusal = { code: 'usage', message };
   }
 }
 
 /** The full name of a command, such as `hedgerow token create`. */
-export function nameOf(command: Command): string {
+export function fullCommandName(command: Command): string {
   const { parent } = command;
-  return parent === null ? command.name() : `${nameOf(parent)} ${command.name()}`;
+  return parent === null ? command.name() : `${fullCommandName(parent)} ${command.name()}`;
 }
 
 /** The message for one of commander's errors. */
-function explain(command: Command, { code, message }: CommanderError): string {
-  const [, named = ''] = /'([^']*)'/.exec(message) ?? [];
+function parseErrorText(command: Command, { code, message }: CommanderError): string {
+  const [, quoted = ''] = /'([^']*)'/.exec(message) ?? [];
   switch (code) {
     case 'commander.unknownOption':
-      return unknownOption(command, named);
+      return unknownOption(command, quoted);
     case 'commander.missingArgument':
-      return `${nameOf(command)} needs ${argumentsOf(command)}.`.replace(/\.{4}$/, '...');
+      return `${fullCommandName(command)} needs ${argumentsOf(command)}.`.replace(/\.{4}$/, '...');
     case 'commander.optionMissingArgument':
-      return `${named.split(' ')[0]} needs a value: ${named}.`;
+      return `${quoted.split(' ')[0]} needs a value: ${quoted}.`;
     case 'commander.excessArguments':
-      return excess(command);
+      return excessArgumentsText(command);
     default:
       return `${message.replace(/^error: /, '')}.`;
   }
 }
 
 /** The message for an unknown option. */
-function unknownOption(command: Command, typed: string): string {
-  const [flag = typed] = typed.split('=');
+function unknownOption(command: Command, typedWord: string): string {
+  const [flag = typedWord] = typedWord.split('=');
   const flags = command.options.flatMap(({ long }) => long ?? []);
   if (flags.includes(flag)) return `${flag} takes no value.`;
   const owners = subcommands(command).filter(({ options }) => options.some((o) => o.long === flag));
   const owner = owners.find((each) => command.args.includes(each.name())) ?? owners[0];
   if (owner !== undefined) {
-    return `${flag} is not an option of ${nameOf(command)}: write it after the command, as in ${nameOf(owner)} ${flag}.`;
+    return `${flag} is not an option of ${fullCommandName(command)}: write it after the command, as in ${fullCommandName(owner)} ${flag}.`;
   }
   return `There is no option ${flag}.${didYouMean(flag.replace(/^-+/, ''), flags, '--')}`;
 }
 
 /** The message for an unknown command. */
-function unknownCommand(group: Command, typed: string): string {
+function unknownCommand(group: Command, typedWord: string): string {
   const names = group.commands.map((command) => command.name());
-  const guess = didYouMean(typed, names);
+  const guess = didYouMean(typedWord, names);
   const all = guess === '' ? ` Available commands: ${names.join(', ')}.` : guess;
-  return `There is no command "${nameOf(group)} ${typed}".${all}`;
+  return `There is no command "${fullCommandName(group)} ${typedWord}".${all}`;
 }
 
-function didYouMean(typed: string, known: readonly string[], prefix = ''): string {
+function didYouMean(typedWord: string, known: readonly string[], prefix = ''): string {
   if (known.length === 0) return '';
-  const plain = known.map((each) => each.slice(prefix.length));
-  const guess = suggest(typed, plain);
+  const bareNames = known.map((each) => each.slice(prefix.length));
+  const guess = suggest(typedWord, bareNames);
   return guess === undefined ? '' : ` Did you mean ${prefix}${guess}?`;
 }
 
-function excess(command: Command): string {
+function excessArgumentsText(command: Command): string {
   const expected = command.registeredArguments.length;
   const extra = command.args.slice(expected).join(' ');
   if (command.commands.length > 0) return unknownCommand(command, extra);
-  if (expected === 0) return `${nameOf(command)} takes no arguments, but got "${extra}".`;
-  return `${nameOf(command)} takes only ${argumentsOf(command)}, but also got "${extra}".`;
+  if (expected === 0) return `${fullCommandName(command)} takes no arguments, but got "${extra}".`;
+  return `${fullCommandName(command)} takes only ${argumentsOf(command)}, but also got "${extra}".`;
 }
 
 function argumentsOf({ registeredArguments }: Command): string {

@@ -35,8 +35,8 @@ export async function waitUntilReady(
     if (ready.ok) return ok(true);
     if (!['agent-down', 'not-ready'].includes(ready.error.code)) return ready;
     why = ready.error.message;
-    const goesOn = await onWait?.(ready.error);
-    return goesOn?.ok === false ? goesOn : ok(false);
+    const waitResult = await onWait?.(ready.error);
+    return waitResult?.ok === false ? waitResult : ok(false);
   };
   const last = await waitFor(poll, (isReady) => isReady, timeoutMs);
   if (!last.ok || last.value) return last;
@@ -44,19 +44,19 @@ export async function waitUntilReady(
 }
 
 function checkReady(status: Status, unlessStuck: boolean): Result<void> {
-  if (unlessStuck && removalOf(status)) return refuse('forgotten', reasonOf(status));
+  if (unlessStuck && removalAlarmCode(status)) return refuse('forgotten', notReadyReason(status));
   // An `isolated` node allocates too.
   if (status.state === 'ready' || status.state === 'isolated') return ok(undefined);
   const isStuck = unlessStuck && status.state === 'quarantined';
-  return refuse(isStuck ? 'quarantined' : 'not-ready', reasonOf(status));
+  return refuse(isStuck ? 'quarantined' : 'not-ready', notReadyReason(status));
 }
 
 /** The code of the alarm which says that this node is no longer a member. */
-export function removalOf({ alarms }: Status): string | undefined {
+export function removalAlarmCode({ alarms }: Status): string | undefined {
   return alarms.find(({ code }) => code === 'forgotten' || code === 'revoked')?.code;
 }
 
-function reasonOf({ state, waiting, alarms }: Status): string {
+function notReadyReason({ state, waiting, alarms }: Status): string {
   const reasons = [...alarms, ...waiting].map(({ message }) => message.replace(/\.$/, ''));
   const more = reasons.length - maxReasons;
   const moreText = more > 0 ? `; and ${more} more, which "hedgerow status" lists` : '';

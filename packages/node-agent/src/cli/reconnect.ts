@@ -6,24 +6,27 @@ import { callAgent } from '../api/index.ts';
 import type { ReconnectReport } from '../contract/tokens.ts';
 import { detach } from '../support/bugs.ts';
 import { readInputText } from '../support/inputFile.ts';
-import { acrossRestart } from './ask.ts';
-import type { Caller } from './commands/types.ts';
+import { retryAcrossRestart } from './ask.ts';
+import type { CallerContext } from './commands/types.ts';
 
 /** How long to wait for an agent that has locked its database, but does not answer yet. */
-const startMs = 30_000;
+const agentStartTimeoutMs = 30_000;
 /** How often the agent reads the file of `--rejoin`, which Kubernetes replaces while it runs. */
 const pollIntervalMs = 5_000;
 
 /** Has the agent dial the token's addresses, now or at its next start. The node remains a member, so a failure is only a warning. */
-export async function reconnectWith({ config, io }: Caller, token: string): Promise<void> {
-  const passed = await acrossRestart(() => passToken(config, token), startMs);
-  if (!passed.ok) return io.err(`warning: the token was not used. ${passed.error.message}`);
-  const [failure] = passed.value.failures;
+export async function reconnectWithToken(
+  { config, io }: CallerContext,
+  token: string,
+): Promise<void> {
+  const result = await retryAcrossRestart(() => passToken(config, token), agentStartTimeoutMs);
+  if (!result.ok) return io.err(`warning: the token was not used. ${result.error.message}`);
+  const [failure] = result.value.failures;
   if (failure !== undefined) io.err(`warning: cannot reach a host of the token yet: ${failure}`);
 }
 
 async function passToken(
-  { run, state }: Caller['config'],
+  { run, state }: CallerContext['config'],
   token: string,
 ): Promise<Result<ReconnectReport>> {
   const answer = await callAgent(run, 'POST /v1/reconnect', { token });
@@ -34,14 +37,14 @@ async function passToken(
 }
 
 /** Passes the token in a file to the agent, now and whenever it changes. Returns the function that ends this. */
-export function followTokenFile(agent: Agent, file: string, log: Log): () => void {
+export function watchTokenFile(agent: Agent, file: string, log: Log): () => void {
   let last = '';
   async function pollTokenFile(): Promise<void> {
     const token = tokenOrEmpty(file);
     if (token === '' || token === last) return;
     last = token;
-    const passed = await agent.reconnect(token);
-    if (!passed.ok) log.warn({}, `cannot use the token in ${file}: ${passed.error.message}`);
+    const result = await agent.reconnect(token);
+    if (!result.ok) log.warn({}, `cannot use the token in ${file}: ${result.error.message}`);
   }
   detach(pollTokenFile());
   const timer = setInterval(() => detach(pollTokenFile()), pollIntervalMs).unref();

@@ -8,7 +8,7 @@ import type { Roster } from '../wording/removals.ts';
 export type { Roster };
 
 /** How often to ask before a member counts as unreachable. A busy member may miss a request. */
-const tries = 3;
+const maxAttempts = 3;
 
 /**
  * Lists the members, and which are unreachable. It asks even connected ones, since a connection outlasts a power cut.
@@ -18,7 +18,7 @@ export async function readRoster(runDir: string): Promise<Result<Roster>> {
   if (!all.ok) return all;
   const members = printable(all.value).filter(({ isGone }) => !isGone);
   let unreachable = members;
-  for (let tried = 0; tried < tries && unreachable.length > 0; tried++) {
+  for (let attempt = 0; attempt < maxAttempts && unreachable.length > 0; attempt++) {
     const nodes = await callAgent(runDir, 'GET /v1/nodes');
     if (!nodes.ok) return nodes;
     const silent = nodes.value.filter(

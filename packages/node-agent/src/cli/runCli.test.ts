@@ -5,7 +5,7 @@ import { durationText, parseDuration } from '@hedgerow/core/pool';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { decodeToken } from '../identity/token/index.ts';
 import { version } from '../support/version.ts';
-import { envIn, type Ran, runCommand } from './testCli.ts';
+import { type CommandOutput, envIn, runCommand } from './testCli.ts';
 
 let base: string;
 beforeEach(() => {
@@ -14,7 +14,7 @@ beforeEach(() => {
 afterEach(() => rmSync(base, { recursive: true, force: true }));
 
 /** Runs a command on a node of its own; `stop` ends an agent. */
-function hedgerow(args: string, node = 'a', stop?: Promise<string>): Promise<Ran> {
+function hedgerow(args: string, node = 'a', stop?: Promise<string>): Promise<CommandOutput> {
   const HEDGEROW_CONFIG = join(base, 'config.yaml');
   const env = { ...envIn(join(base, node)), HEDGEROW_CONFIG, HEDGEROW_LOG_LEVEL: 'silent' };
   writeFileSync(HEDGEROW_CONFIG, '');

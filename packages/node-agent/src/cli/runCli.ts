@@ -2,27 +2,27 @@
 import { type Command, CommanderError } from 'commander';
 import { checkAgentVersion } from '../api/index.ts';
 import { printableText } from '../support/text.ts';
-import { complain, wantsJson, withoutTokens, withWholeTokens } from './answer.ts';
+import { printRefusal, rejoinSplitTokens, wantsJson, withoutTokens } from './answer.ts';
 import type { CommandSpec } from './commands/types.ts';
 import { exitCodes } from './exitCodes.ts';
 import type { Io } from './io.ts';
-import { configOf } from './options.ts';
-import { createProgram, WrongUsage } from './program.ts';
+import { loadCommandConfig } from './options.ts';
+import { createProgram, UsageError } from './program.ts';
 
 /** Runs the command line `args` (without node and script) and resolves to the exit code. */
-export async function runCli(args: readonly string[], process: Io): Promise<number> {
-  const isJson = wantsJson(args, process.env);
-  const io = cleaned(process);
+export async function runCli(args: readonly string[], rawIo: Io): Promise<number> {
+  const isJson = wantsJson(args, rawIo.env);
+  const io = sanitizedIo(rawIo);
   let exitCode: number = exitCodes.done.code;
   const run = async (spec: CommandSpec, command: Command): Promise<void> => {
     exitCode = await runCommand(spec, command, io, isJson);
   };
   const program = createProgram(io, run, args[0]);
   try {
-    await program.parseAsync([...withWholeTokens(args)], { from: 'user' });
+    await program.parseAsync([...rejoinSplitTokens(args)], { from: 'user' });
     return exitCode;
   } catch (error) {
-    if (error instanceof WrongUsage) return complain(error.refusal, io, isJson);
+    if (error instanceof UsageError) return printRefusal(error.refusal, io, isJson);
     // Commander has printed the requested help or version.
     if (error instanceof CommanderError) return exitCodes.done.code;
     throw error;
@@ -35,24 +35,24 @@ async function runCommand(
   io: Io,
   isJson: boolean,
 ): Promise<number> {
-  const config = configOf(command, spec.options ?? [], io);
-  if (!config.ok) return complain(config.error, io, isJson);
+  const config = loadCommandConfig(command, spec.options ?? [], io);
+  if (!config.ok) return printRefusal(config.error, io, isJson);
   const result = await spec.run({ config: config.value, command, io }).catch(async (error) => {
     // Report a TypeError as a version mismatch if the agent has another version, since its answers may lack fields. Any
     // other exception is a bug.
-    const same = await checkAgentVersion(config.value.run);
-    if (same.ok || !(error instanceof TypeError)) throw error;
-    return same;
+    const versionCheck = await checkAgentVersion(config.value.run);
+    if (versionCheck.ok || !(error instanceof TypeError)) throw error;
+    return versionCheck;
   });
-  return result.ok ? exitCodes.done.code : complain(result.error, io, config.value.json);
+  return result.ok ? exitCodes.done.code : printRefusal(result.error, io, config.value.json);
 }
 
 /** Wraps the output so that it cannot send control sequences to the terminal. */
-function cleaned(io: Io): Io {
+function sanitizedIo(io: Io): Io {
   const { redraw } = io;
   return {
     ...io,
-    verbatim: (text) => io.out(text),
+    printVerbatim: (text) => io.out(text),
     out: (line) => io.out(printableText(line, io.colour)),
     err: (line) => io.err(printableText(withoutTokens(line), false)),
     ...(redraw === undefined ? {} : { redraw: (text) => redraw(printableText(text, io.colour)) }),

@@ -1,6 +1,6 @@
 import { getHeapStatistics } from 'node:v8';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
-import { tidyMemory } from './serve.ts';
+import { startIdleGc } from './serve.ts';
 
 beforeEach(() => {
   vi.useFakeTimers();
@@ -18,7 +18,7 @@ function litter(): number {
 }
 
 it('an idle agent collects garbage within a minute', async () => {
-  const tidying = tidyMemory(() => 0);
+  const tidying = startIdleGc(() => 0);
   const before = litter();
   vi.advanceTimersByTime(60_000);
   expect(usedMb()).toBeLessThan(before - 30);
@@ -27,7 +27,7 @@ it('an idle agent collects garbage within a minute', async () => {
 
 it('a busy agent postpones its garbage collection for about ten minutes', async () => {
   let share = 0;
-  const tidying = tidyMemory(() => performance.now() * share);
+  const tidying = startIdleGc(() => performance.now() * share);
   // However long it was quiet before.
   vi.advanceTimersByTime(15 * 60_000);
   share = 0.1;
@@ -41,7 +41,7 @@ it('a busy agent postpones its garbage collection for about ten minutes', async 
 
 it('an idle agent whose heap grows by half waits ten minutes for its next collection', async () => {
   let bytes = 100;
-  const tidying = tidyMemory(
+  const tidying = startIdleGc(
     () => 0,
     () => bytes,
   );

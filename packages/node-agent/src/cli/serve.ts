@@ -18,24 +18,29 @@ export async function serve(
   await nextTurn();
   const { startApi } = await import('../api/server.ts');
   const { OptionalServer, withServerWarnings } = await import('./optionalServer.ts');
-  const optional: OptionalServer[] = [];
-  const agent: Agent = { ...running, status: () => withServerWarnings(running.status(), optional) };
+  const optionalServers: OptionalServer[] = [];
+  const agent: Agent = {
+    ...running,
+    status: () => withServerWarnings(running.status(), optionalServers),
+  };
   const { http, ui } = config;
   if (http !== undefined)
-    optional.push(new OptionalServer('http', () => serveNumbers(http, agent), log));
+    optionalServers.push(new OptionalServer('http', () => serveMetrics(http, agent), log));
   if (ui !== undefined)
-    optional.push(new OptionalServer('ui', () => serveMap(ui, config.state, agent, log), log));
+    optionalServers.push(
+      new OptionalServer('ui', () => serveMap(ui, config.state, agent, log), log),
+    );
   await nextTurn();
   const api = await startApi(config.run, agent);
   if (!api.ok) return api;
-  for (const server of optional) {
+  for (const server of optionalServers) {
     await nextTurn();
     await server.start();
   }
-  return ok([tidyMemory(), api.value, ...optional]);
+  return ok([startIdleGc(), api.value, ...optionalServers]);
 }
 
-async function serveNumbers(endpoint: string, running: Agent): Promise<Result<Closable>> {
+async function serveMetrics(endpoint: string, running: Agent): Promise<Result<Closable>> {
   const { startMonitoring } = await import('../api/monitoring.ts');
   return startMonitoring(endpoint, running);
 }
@@ -61,10 +66,10 @@ async function serveMap(
   const { url, isPrivate } = ui.value;
   log.info({}, `the live map is at ${url}`);
   if (!isPrivate) {
-    const safer = '--ui 127.0.0.1:4711, and on the other host: ssh -L 4711:127.0.0.1:4711';
+    const saferSetup = '--ui 127.0.0.1:4711, and on the other host: ssh -L 4711:127.0.0.1:4711';
     log.warn(
       {},
-      `other hosts can reach the live map on ${endpoint}, and an eavesdropper can read its secret URL. Safer: ${safer}`,
+      `other hosts can reach the live map on ${endpoint}, and an eavesdropper can read its secret URL. Safer: ${saferSetup}`,
     );
   }
   return ui;
@@ -76,54 +81,57 @@ async function serveMap(
 /** The interval between checks of the heap. Milliseconds. */
 const heapCheckIntervalMs = 20_000;
 /** Collect only if the heap has grown by this factor since the last collection. */
-const growth = 1.2;
+const heapGrowthFactor = 1.2;
 /**
- * Replaces `growth` for ten minutes after a garbage collection, unless the agent gets busy. Otherwise an idle agent
+ * Replaces `heapGrowthFactor` for ten minutes after a garbage collection, unless the agent gets busy. Otherwise an idle agent
  * would collect every minute or two.
  */
-const idleGrowth = 2;
+const idleGrowthFactor = 2;
 /**
  * An agent counts as busy if it used more than this share of a CPU since the last check. It then postpones garbage
  * collection, after which V8 would only recompile code and grow the heap again.
  */
-const busyShare = 0.01;
+const busyCpuShare = 0.01;
 /** An agent that stays busy may still collect garbage once in this many checks of the heap. */
 const maxSkippedChecks = 30;
 
 /** These options make V8's garbage collection also release empty memory pages, which it normally keeps. */
-const thoroughly = { type: 'major', execution: 'sync', flavor: 'last-resort' } as const;
+const fullGcOptions = { type: 'major', execution: 'sync', flavor: 'last-resort' } as const;
 
 /** Checks the heap periodically, and collects garbage if due. `cpuMs` returns the process's CPU time so far. */
-export function tidyMemory(
+export function startIdleGc(
   cpuMs: () => number = usedCpuMs,
   usedBytes: () => number = usedHeapBytes,
 ): { close(): Promise<void> } {
-  let collect: Collect | undefined;
+  let collectGarbage: CollectGarbage | undefined;
   // Starts at 0, so that the first idle check collects the garbage from loading the replicated set.
-  let leftBytes = 0;
-  let [lastMs, busyChecks, idleChecksLeft] = [cpuMs(), 0, 0];
+  let bytesAfterGc = 0;
+  let [lastCpuMs, busyChecks, idleChecksLeft] = [cpuMs(), 0, 0];
   const timer = setInterval(() => {
-    const isBusy = cpuMs() - lastMs > busyShare * heapCheckIntervalMs;
+    const isBusy = cpuMs() - lastCpuMs > busyCpuShare * heapCheckIntervalMs;
     busyChecks = isBusy ? (busyChecks + 1) % maxSkippedChecks : 0;
     idleChecksLeft = busyChecks > 1 ? 0 : idleChecksLeft - 1;
-    if (busyChecks === 0 && usedBytes() >= (idleChecksLeft > 0 ? idleGrowth : growth) * leftBytes) {
-      collect ??= exposeCollector();
-      collect(thoroughly);
-      [leftBytes, idleChecksLeft] = [usedBytes(), maxSkippedChecks];
+    if (
+      busyChecks === 0 &&
+      usedBytes() >= (idleChecksLeft > 0 ? idleGrowthFactor : heapGrowthFactor) * bytesAfterGc
+    ) {
+      collectGarbage ??= exposeGc();
+      collectGarbage(fullGcOptions);
+      [bytesAfterGc, idleChecksLeft] = [usedBytes(), maxSkippedChecks];
     }
-    lastMs = cpuMs();
+    lastCpuMs = cpuMs();
   }, heapCheckIntervalMs).unref();
   return { close: async () => clearInterval(timer) };
 }
 
-type Collect = (how: typeof thoroughly) => void;
+type CollectGarbage = (options: typeof fullGcOptions) => void;
 
-function exposeCollector(): Collect {
+function exposeGc(): CollectGarbage {
   setFlagsFromString('--expose-gc');
-  const collect = runInNewContext('gc') as Collect;
+  const collectGarbage = runInNewContext('gc') as CollectGarbage;
   // Restore the flag, because V8 accepts a code cache only under the flags with which it was written.
   setFlagsFromString('--no-expose-gc');
-  return collect;
+  return collectGarbage;
 }
 
 function usedHeapBytes(): number {

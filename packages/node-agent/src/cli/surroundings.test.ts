@@ -1,6 +1,6 @@
 import { Command } from 'commander';
 import { expect, it } from 'vitest';
-import { startAdvice, surroundingsOf } from './surroundings.ts';
+import { detectEnvironment, startAdvice } from './surroundings.ts';
 
 const unit = '/usr/lib/systemd/system/hedgerow.service';
 const booted = '/run/systemd/system';
@@ -13,5 +13,5 @@ it.each([
   ['a pod', { KUBERNETES_SERVICE_HOST: 'api' }, [unit], /^Kubernetes starts the agent/],
 ])('advises how to start the agent under %s', (_name, env, files, start) => {
   const exists = (path: string): boolean => files.includes(path);
-  expect(startAdvice(new Command(), surroundingsOf(env, exists), exists).start).toMatch(start);
+  expect(startAdvice(new Command(), detectEnvironment(env, exists), exists).start).toMatch(start);
 });

@@ -3,50 +3,50 @@ import { existsSync } from 'node:fs';
 import type { Command } from 'commander';
 import { shellQuote } from '../support/text.ts';
 import { commonOptions, nodeOptions } from './config/index.ts';
-import { camelCase, valuesOf } from './options.ts';
+import { camelCase, optionValues } from './options.ts';
 
 /**
  * The kind of system that a command runs in. `pod` and `container` see their own file system, not the host's. `host`
  * has an init system other than systemd.
  */
-type Surroundings = 'systemd' | 'pod' | 'container' | 'host';
+type Environment = 'systemd' | 'pod' | 'container' | 'host';
 
 /**
  * Detects the kind of system that this process runs in. It uses the test of sd_booted(3), a variable of the kubelet,
  * and the variable `container`, which our image and Podman set.
  */
-export function surroundingsOf(
+export function detectEnvironment(
   env: Readonly<Record<string, string | undefined>>,
   exists: (path: string) => boolean = existsSync,
-): Surroundings {
+): Environment {
   if (exists('/run/systemd/system')) return 'systemd';
   if (env['KUBERNETES_SERVICE_HOST'] !== undefined) return 'pod';
   return env['container'] === undefined ? 'host' : 'container';
 }
 
 /** True if the command runs in a pod or container, where it sees only those files of the host that are mounted. */
-export function isContained(surroundings: Surroundings): boolean {
-  return surroundings === 'pod' || surroundings === 'container';
+export function isInContainer(environment: Environment): boolean {
+  return environment === 'pod' || environment === 'container';
 }
 
 /** Where the packages put the unit of the agent. */
-const units = ['/usr/lib/systemd/system', '/lib/systemd/system'];
+const unitDirs = ['/usr/lib/systemd/system', '/lib/systemd/system'];
 
 /** Returns advice on how to start the agent on this kind of system, and how to make the agent install routes. */
 export function startAdvice(
   command: Command,
-  surroundings: Surroundings,
+  environment: Environment,
   exists: (path: string) => boolean = existsSync,
 ): { readonly start: string; readonly routes: string } {
   const hint = (how: string): string =>
     `(add ${how} to install routes to containers on other hosts)`;
-  if (surroundings === 'pod') {
+  if (environment === 'pod') {
     const start = "Kubernetes starts the agent, in the DaemonSet's pod on this host";
     return { start, routes: '(it takes its options, such as routes, from its ConfigMap)' };
   }
   const words = agentCommandLine(command);
-  const hasUnit = units.some((folder) => exists(`${folder}/hedgerow.service`));
-  if (surroundings === 'systemd' && hasUnit && words.length === 2) {
+  const hasUnit = unitDirs.some((folder) => exists(`${folder}/hedgerow.service`));
+  if (environment === 'systemd' && hasUnit && words.length === 2) {
     const routes = hint('routes: host-gw in /etc/hedgerow/config.yaml');
     return { start: 'systemctl start hedgerow', routes };
   }
@@ -59,7 +59,7 @@ export function startAdvice(
  */
 function agentCommandLine(command: Command): readonly string[] {
   const words = ['hedgerow', 'agent'];
-  const values = valuesOf(command);
+  const values = optionValues(command);
   const file = values['config'];
   if (file !== undefined) words.push('--config', `${file}`);
   for (const { key, kind } of [...nodeOptions, ...commonOptions]) {

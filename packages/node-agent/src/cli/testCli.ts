@@ -4,7 +4,7 @@ import type { Io } from './io.ts';
 import { runCli } from './runCli.ts';
 
 /** What a command printed, and its exit code. */
-export interface Ran {
+export interface CommandOutput {
   readonly code: number;
   readonly out: string;
   readonly err: string;
@@ -35,7 +35,7 @@ export async function runCommand(
     piped,
     stop = new Promise(() => {}),
   }: { typed?: string; piped?: Buffer; stop?: Promise<string> } = {},
-): Promise<Ran> {
+): Promise<CommandOutput> {
   const out: string[] = [];
   const err: string[] = [];
   const ask = async (question: string): Promise<string> => {
@@ -48,7 +48,7 @@ export async function runCommand(
     out: (line) => out.push(line),
     err: (line) => err.push(line),
     ...(typed === undefined ? {} : { ask }),
-    ...(piped === undefined ? {} : { piped: async () => piped }),
+    ...(piped === undefined ? {} : { readPiped: async () => piped }),
     input: async () => '',
     untilStopped: () => stop,
   });

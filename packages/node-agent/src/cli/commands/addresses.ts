@@ -23,9 +23,9 @@ import { sharedRow } from '../../contract/sharedRows.ts';
 import { matchesName, withLength } from '../../support/addresses.ts';
 import { nameOrId, plural, printable, shortId, timeText } from '../../support/text.ts';
 import { alreadyPrinted, printResult } from '../answer.ts';
-import { show } from '../ask.ts';
+import { printAnswer } from '../ask.ts';
 import { dockerHint, isMac, isUnnamed, withDockerNames } from '../dockerNames.ts';
-import { table, titled } from '../text/terminal.ts';
+import { table, tableWithHeader } from '../text/terminal.ts';
 import type { CommandSpec } from './types.ts';
 
 const group = 'addr';
@@ -63,19 +63,20 @@ const addrLs: CommandSpec = {
     const local = await callAgent(run, 'GET /v1/addresses');
     if (!local.ok) return local;
     const named: typeof local.value = await withDockerNames(local.value);
-    const shared = await listShared(run);
+    const shared = await listSharedNames(run);
     if (!shared.ok) return shared;
     if (shared.value.stale) context.io.err(`warning: ${staleText}`);
     const rows = [...named, ...shared.value.allocations.map(sharedRow)].filter((row) =>
       matchesName(row, name ?? ''),
     );
-    const none = (): string => 'no address on this host matches; add --all to search all hosts';
-    return printResult(context, rows, name && rows.length === 0 ? none : addressesText);
+    const noMatchText = (): string =>
+      'no address on this host matches; add --all to search all hosts';
+    return printResult(context, rows, name && rows.length === 0 ? noMatchText : addressesText);
   },
 };
 
 /** Lists the durable allocations of all `durable=only` pools. Every node has a copy of them, which may be stale. */
-async function listShared(run: string): Promise<Result<DurableList>> {
+async function listSharedNames(run: string): Promise<Result<DurableList>> {
   const all = await callAgent(run, 'GET /v1/pools');
   // Tolerate an agent of release 0.1.0, which lacks this API route and has no `durable=only` pools.
   if (!all.ok && !['not-found', 'agent-version'].includes(all.error.code)) return all;
@@ -127,7 +128,7 @@ const addrShow: CommandSpec = {
     if (detail.ok) return printResult(context, detail.value, addressText);
     if (!['not-found', 'agent-version'].includes(detail.error.code)) return detail;
     // Fall back to the local query, because an agent of an earlier release knows only its own containers.
-    return show(context, callAgent(run, 'GET /v1/address', { address }), addressText);
+    return printAnswer(context, callAgent(run, 'GET /v1/address', { address }), addressText);
   },
 };
 
@@ -145,7 +146,7 @@ const addrRelease: CommandSpec = {
   run: (context) => {
     const { force = false } = context.command.opts<{ force?: boolean }>();
     const body = { address: context.command.args[0] ?? '', force };
-    return show(
+    return printAnswer(
       context,
       callAgent(context.config.run, 'POST /v1/address/release', body),
       releaseText,
@@ -160,7 +161,7 @@ const addrDropName: CommandSpec = {
   help: "stop keeping an address for the sticky name that it follows; the name's next container gets another one",
   run: (context) => {
     const body = { address: context.command.args[0] ?? '' };
-    return show(
+    return printAnswer(
       context,
       callAgent(context.config.run, 'POST /v1/address/drop-name', body),
       droppedNameText,
@@ -181,7 +182,7 @@ const addrGc: CommandSpec = {
   },
   run: (context) => {
     const { dryRun = false } = context.command.opts<{ dryRun?: boolean }>();
-    return show(context, callAgent(context.config.run, 'POST /v1/gc', { dryRun }), gcText);
+    return printAnswer(context, callAgent(context.config.run, 'POST /v1/gc', { dryRun }), gcText);
   },
 };
 
@@ -209,7 +210,7 @@ export function addressesText(
     row.pool,
     isShared(row) ? '' : row.block,
   ]);
-  return titled(titles, rows);
+  return tableWithHeader(titles, rows);
 }
 
 /** The id of a row's container. Beside a name, an id is shortened, and the MAC address that stands for Docker's id is left out. */
@@ -235,11 +236,11 @@ export function addressText(detail: ClusterAddressDetail): string {
   const { address, pool, block, blockState } = detail;
   if (pool === undefined) return `${address}\n${table([['pool', 'none: no pool contains it']])}`;
   if (detail.durableOnly) return `${address}\n${table(sharedRows(detail))}`;
-  const absent = detail.owner?.isSelf === true ? 'not open' : 'not on this host';
-  const here = { open: 'open here', draining: 'leaving this host', absent };
+  const absentText = detail.owner?.isSelf === true ? 'not open' : 'not on this host';
+  const stateTexts = { open: 'open here', draining: 'leaving this host', absent: absentText };
   const rows: (readonly [string, string])[] = [
     ['pool', pool],
-    ['block', `${block}  ${blockState === undefined ? '' : here[blockState]}`],
+    ['block', `${block}  ${blockState === undefined ? '' : stateTexts[blockState]}`],
     ['owner', ownerText(detail)],
     ['allocated to', allocationText(detail)],
     ...obstacleRows(detail),
@@ -346,10 +347,12 @@ function gcText({ dryRun, leaks, swept }: GcReport): string {
   const sweptText = dryRun
     ? ''
     : `, and ${swept.entries + swept.leftovers} files left by interrupted plugin calls`;
-  return leaks.length === 0 ? head + sweptText : `${head}${sweptText}\n${table(leaks.map(row))}`;
+  return leaks.length === 0
+    ? head + sweptText
+    : `${head}${sweptText}\n${table(leaks.map(leakRow))}`;
 }
 
-function row(leak: LeakReport): readonly string[] {
+function leakRow(leak: LeakReport): readonly string[] {
   const { address = '-', state, reason } = leak;
   return [state === 'freed' ? 'released' : state, address, containerText(leak), reason];
 }

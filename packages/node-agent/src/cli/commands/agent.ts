@@ -4,11 +4,11 @@ import { ok, type Result, refuse } from '@hedgerow/core';
 import type { Agent, Log } from '../../agent/index.ts';
 import { apiSocketPath, type DiskOverride } from '../../api/index.ts';
 import { nextTurn } from '../../support/turns.ts';
-import { type Config, daemonOptions, keepRecordedRoutes, nodeOptions } from '../config/index.ts';
+import { type Config, daemonOptions, nodeOptions, saveRecordedRoutes } from '../config/index.ts';
 import { checkOverride } from '../diskOverride.ts';
 import { agentOptions } from '../inFlags.ts';
-import { forgottenEnd, joinAgain, untilFree } from '../joining.ts';
-import { followTokenFile } from '../reconnect.ts';
+import { forgottenRefusal, rejoinIfForgotten, waitUntilRejoinable } from '../joining.ts';
+import { watchTokenFile } from '../reconnect.ts';
 import { serve } from '../serve.ts';
 import type { CommandSpec } from './types.ts';
 
@@ -54,12 +54,15 @@ export const agent: CommandSpec = {
     const { adopt = false, alone = false } = command.opts<DiskOverrides>();
     const socket = apiSocketPath(config.run);
     // Check for a running agent before writing anything: two agents in one run directory would undo each other's work.
-    const free = await clearSocket(socket, adopt || alone ? stopServiceFirst(socket) : undefined);
-    if (!free.ok) return free;
-    const member = await joinAgain(config, io);
+    const socketCleared = await clearSocket(
+      socket,
+      adopt || alone ? stopServiceAdvice(socket) : undefined,
+    );
+    if (!socketCleared.ok) return socketCleared;
+    const member = await rejoinIfForgotten(config, io);
     if (!member.ok) return member;
     const log = createLog(config.logLevel);
-    const routesRecorded = keepRecordedRoutes(config.state, io.env);
+    const routesRecorded = saveRecordedRoutes(config.state, io.env);
     if (!routesRecorded.ok) log.warn({}, routesRecorded.error.message);
     if (config.containerNode === 'on') {
       const accepted = await acceptRestart({ stateDir: config.state, runDir: config.run }, log);
@@ -92,7 +95,7 @@ async function clearOverrides(stateDir: string): Promise<Result<void>> {
   return cleared;
 }
 
-function stopServiceFirst(socket: string): string {
+function stopServiceAdvice(socket: string): string {
   return `Another agent already serves ${socket}. Run "hedgerow confirm-disk" instead. Or stop it ("systemctl stop hedgerow"), and repeat this command. While it runs, follow any steps that "hedgerow status" shows. Then press Ctrl-C and start the agent as usual ("systemctl start hedgerow").`;
 }
 
@@ -100,49 +103,49 @@ function stopServiceFirst(socket: string): string {
 async function runUntilEnd(
   config: Config,
   untilStopped: () => Promise<string>,
-  running: Agent,
+  runningAgent: Agent,
   log: Log,
 ): Promise<Result<DiskOverride | undefined>> {
-  const failed = new Promise<Error>((resolve) => running.on('failed', resolve));
+  const failed = new Promise<Error>((resolve) => runningAgent.on('failed', resolve));
   // Delay the exit, so that a waiting `hedgerow leave` can read the result.
   const left = new Promise<string>((resolve) =>
-    running.on('left', () => setTimeout(resolve, exitAfterLeaveDelayMs, 'left the cluster')),
+    runningAgent.on('left', () => setTimeout(resolve, exitAfterLeaveDelayMs, 'left the cluster')),
   );
-  running.on('ready', () => {
-    const { messages } = running.counts();
+  runningAgent.on('ready', () => {
+    const { messages } = runningAgent.counts();
     log.info({ afterMs: Math.round(performance.now()), messages }, 'ready to allocate addresses');
     // This event tells the bundle's loader, scripts/build/start.mjs, to write its code cache.
     (process as NodeJS.EventEmitter).emit('hedgerow:started');
   });
-  const free = untilFree(running, config);
+  const readyToRejoin = waitUntilRejoinable(runningAgent, config);
   let restartWith: (override: DiskOverride) => void;
   const confirmed = new Promise<DiskOverride>((resolve) => {
     restartWith = resolve;
   });
   const daemon = {
-    ...running,
+    ...runningAgent,
     confirmDisk(override: DiskOverride) {
-      const allowed = checkOverride(running.status(), override);
+      const allowed = checkOverride(runningAgent.status(), override);
       if (!allowed.ok) return allowed;
       log.warn({ override }, 'an operator confirmed the disk, so the agent restarts');
       restartWith(override);
       return ok({});
     },
   };
-  const unfollow = config.rejoin ? followTokenFile(running, config.rejoin, log) : undefined;
+  const stopWatching = config.rejoin ? watchTokenFile(runningAgent, config.rejoin, log) : undefined;
   const servers = await serve(config, daemon, log);
   if (!servers.ok) {
-    unfollow?.();
-    await running.stop();
+    stopWatching?.();
+    await runningAgent.stop();
     return servers;
   }
-  log.info({ member: running.member, listening: running.listening }, 'running');
-  const reason = await Promise.race([untilStopped(), failed, left, free, confirmed]);
+  log.info({ member: runningAgent.member, listening: runningAgent.listening }, 'running');
+  const reason = await Promise.race([untilStopped(), failed, left, readyToRejoin, confirmed]);
   log.info({ reason: String(reason) }, 'stopping');
-  unfollow?.();
+  stopWatching?.();
   await Promise.all(servers.value.map((server) => server.close()));
-  await running.stop();
-  if (reason === 'forgotten') return forgottenEnd;
+  await runningAgent.stop();
+  if (reason === 'forgotten') return forgottenRefusal;
   if (reason === 'adopt' || reason === 'alone') return ok(reason);
   if (typeof reason === 'string') return ok(undefined);
   return refuse('failed', `The agent stopped after an internal failure: ${reason.message}`);

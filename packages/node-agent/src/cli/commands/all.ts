@@ -12,7 +12,7 @@ import { doctor } from './doctor.ts';
 import { durableCommands } from './durable.ts';
 import { durableFileCommands } from './durableFiles.ts';
 import { importCommands } from './import.ts';
-import { import623671a } from './import623671a.ts';
+import { importV010 } from './import623671a.ts';
 import { init } from './init.ts';
 import { installCommands } from './install.ts';
 import { join, rejoin } from './join.ts';
@@ -43,7 +43,7 @@ export const sections: Readonly<Record<string, readonly CommandSpec[]>> = {
     map,
   ],
   'Hosts and keys': [...memberCommands, leave, rejoin, ...keyCommands, ...authorityCommands],
-  'Migrate from another allocator': [...importCommands, import623671a, ...migrationCommands],
+  'Migrate from another allocator': [...importCommands, importV010, ...migrationCommands],
   'Investigate and recover': [
     events,
     confirmDisk,

@@ -3,17 +3,17 @@ import { type Result, refuse } from '@hedgerow/core';
 import { warning, warningText } from '@hedgerow/core/internal/diagnostics';
 import { callAgent } from '../../api/index.ts';
 import type { AuthoritiesPlan, AuthoritiesReport } from '../../contract/members.ts';
-import { orUnchanged, printResult } from '../answer.ts';
-import { show } from '../ask.ts';
+import { printResult, succeedIfUnchanged } from '../answer.ts';
+import { printAnswer } from '../ask.ts';
 import {
-  authorityOf,
+  addAuthorityOptions,
+  getPassphrase,
+  loadAuthority,
   newPassphrase,
-  passphraseOf,
   passphraseOption,
   publish,
-  withAuthorityKey,
 } from '../authority.ts';
-import { advise } from '../membershipAdvice.ts';
+import { printMembershipNotice } from '../membershipAdvice.ts';
 import { table } from '../text/terminal.ts';
 import type { CommandSpec } from './types.ts';
 
@@ -38,7 +38,7 @@ export function votedText({ vote, voted, needed }: AuthoritiesPlan, voter: strin
   );
 }
 
-const needsFile = refuse(
+const needsFileRefusal = refuse(
   'usage',
   'This command writes a key file, so it needs a path instead of -. It needs no agent: run it where the key is kept.',
 );
@@ -49,12 +49,12 @@ const authorityLs: CommandSpec = {
   usage: 'ls',
   help: 'list the authority keys, and how many hosts depend on each for their admission',
   async run(context) {
-    const shown = await show(
+    const shown = await printAnswer(
       context,
       callAgent(context.config.run, 'GET /v1/authorities'),
       authoritiesText,
     );
-    if (shown.ok) await advise(context, 'few-keys');
+    if (shown.ok) await printMembershipNotice(context, 'few-keys');
     return shown;
   },
 };
@@ -65,11 +65,11 @@ const authorityCreate: CommandSpec = {
   usage: 'create <file>',
   help: 'create an authority key and print its public key; `authority set` activates it',
   async run(context) {
-    if (context.command.args[0] === '-') return needsFile;
+    if (context.command.args[0] === '-') return needsFileRefusal;
     const { createKey, writeKey } = await import('../../identity/keys/index.ts');
     const key = createKey();
     const written = writeKey(context.command.args[0] ?? '', key);
-    return written.ok ? printResult(context, { key: key.member }, (made) => made.key) : written;
+    return written.ok ? printResult(context, { key: key.member }, (result) => result.key) : written;
   },
 };
 
@@ -87,11 +87,11 @@ const authoritySeal: CommandSpec = {
   },
   async run(context) {
     const path = context.command.args[0] ?? '';
-    if (path === '-') return needsFile;
+    if (path === '-') return needsFileRefusal;
     const { loadAuthorityKey, sealKey } = await import('../../identity/keys/index.ts');
-    const former = await passphraseOf(context, path);
-    if (!former.ok) return former;
-    const key = loadAuthorityKey(path, former.value);
+    const oldPassphrase = await getPassphrase(context, path);
+    if (!oldPassphrase.ok) return oldPassphrase;
+    const key = loadAuthorityKey(path, oldPassphrase.value);
     if (!key.ok) return key;
     const passphrase = await newPassphrase(context);
     if (!passphrase.ok) return passphrase;
@@ -111,18 +111,18 @@ const authoritySet: CommandSpec = {
   usage: 'set <key...>',
   help: 'vote to replace the authorities with these keys; a majority of the current authorities must vote',
   setUp: (command) =>
-    withAuthorityKey(
+    addAuthorityOptions(
       command,
       'key of the authority that votes (default: authority.key in the state directory)',
     ),
   async run(context): Promise<Result<unknown>> {
     const { config, command } = context;
-    const signer = await authorityOf(context);
+    const signer = await loadAuthority(context);
     if (!signer.ok) return signer;
     const voter = signer.value.member;
     const query = { keys: command.args.join(','), voter };
     const plan = await callAgent(config.run, 'GET /v1/authorities/vote', query);
-    if (!plan.ok) return orUnchanged(context, plan);
+    if (!plan.ok) return succeedIfUnchanged(context, plan);
     const { signAdmission, signAuthorities, signProperties, signRevocation, signRuling } =
       await import('@hedgerow/core/entries');
     const { vote, admissions, revocations, properties, rulings } = plan.value;

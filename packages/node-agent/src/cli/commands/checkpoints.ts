@@ -2,7 +2,7 @@
 import { refuse } from '@hedgerow/core';
 import { callAgent } from '../../api/index.ts';
 import type { CheckpointReport } from '../../contract/checkpoints.ts';
-import { show } from '../ask.ts';
+import { printAnswer } from '../ask.ts';
 import type { CommandSpec } from './types.ts';
 
 /** `hedgerow checkpoint take` */
@@ -13,7 +13,7 @@ const checkpointTake: CommandSpec = {
   run: async (context) => {
     const body = { id: context.command.args[0] ?? '' };
     const call = callAgent(context.config.run, 'POST /v1/checkpoint/take', body);
-    const shown = await show(context, call, takenText);
+    const shown = await printAnswer(context, call, checkpointTakeText);
     // Report a malformed checkpoint id as a usage error, which has its own exit code.
     return !shown.ok && shown.error.code === 'bad-option'
       ? refuse('usage', shown.error.message)
@@ -22,10 +22,10 @@ const checkpointTake: CommandSpec = {
 };
 
 /** Text of `checkpoint take`. */
-export function takenText({ generation, id, offered }: CheckpointReport): string {
-  const own = `This host has the checkpoint ${id} (generation ${generation}).`;
-  if (offered === undefined) return own;
-  return `${own} Other hosts still offer generation ${offered.generation}. To take that, read its id from "hedgerow status" on a host that you trust.`;
+export function checkpointTakeText({ generation, id, offered }: CheckpointReport): string {
+  const currentText = `This host has the checkpoint ${id} (generation ${generation}).`;
+  if (offered === undefined) return currentText;
+  return `${currentText} Other hosts still offer generation ${offered.generation}. To take that, read its id from "hedgerow status" on a host that you trust.`;
 }
 
 /** The commands of this file, in the order of the help. */

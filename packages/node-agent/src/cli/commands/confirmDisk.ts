@@ -3,11 +3,11 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { callAgent, type DiskOverride } from '../../api/index.ts';
 import { confirm, printResult } from '../answer.ts';
-import { overrideFor } from '../diskOverride.ts';
+import { neededOverride } from '../diskOverride.ts';
 import type { CommandSpec } from './types.ts';
 
 /** How long the command waits for the restarted node to answer, and how often it asks. Milliseconds. */
-const [restartMs, pollMs] = [120_000, 250];
+const [restartTimeoutMs, pollIntervalMs] = [120_000, 250];
 
 const questions: Readonly<Record<DiskOverride, string>> = {
   adopt: [
@@ -31,7 +31,7 @@ export const confirmDisk: CommandSpec = {
     const { command, config, io } = context;
     const status = await callAgent(config.run, 'GET /v1/status');
     if (!status.ok) return status;
-    const needed = overrideFor(status.value);
+    const needed = neededOverride(status.value);
     if (!needed.ok) return needed;
     const override = needed.value;
     if (override === undefined)
@@ -42,12 +42,12 @@ export const confirmDisk: CommandSpec = {
       );
     io.err(questions[override]);
     if (!command.opts<{ yes?: boolean }>().yes) {
-      const meant = await confirm(io, 'confirm-disk');
-      if (!meant.ok) return meant;
+      const confirmation = await confirm(io, 'confirm-disk');
+      if (!confirmation.ok) return confirmation;
     }
     const confirmed = await callAgent(config.run, 'POST /v1/disk/confirm', { override });
     if (!confirmed.ok) return confirmed;
-    const restarted = await untilRestarted(config.run);
+    const restarted = await waitForRestart(config.run);
     if (!restarted.ok) return restarted;
     return printResult(
       context,
@@ -58,10 +58,10 @@ export const confirmDisk: CommandSpec = {
 };
 
 /** Waits until the API answers again. The agent closes it as soon as it has accepted the confirmation. */
-async function untilRestarted(runDir: string): Promise<Result<void>> {
-  const untilMs = performance.now() + restartMs;
-  while (performance.now() < untilMs) {
-    await sleep(pollMs);
+async function waitForRestart(runDir: string): Promise<Result<void>> {
+  const deadlineMs = performance.now() + restartTimeoutMs;
+  while (performance.now() < deadlineMs) {
+    await sleep(pollIntervalMs);
     if ((await callAgent(runDir, 'GET /v1/status')).ok) return ok(undefined);
   }
   return refuse(

@@ -59,13 +59,13 @@ export const controller: CommandSpec = {
       import('../../integrations/controller/index.ts'),
       import('../createLog.ts'),
     ]);
-    const end = new AbortController();
-    const opened = openKubernetes(io.env, { signal: end.signal });
+    const shutdown = new AbortController();
+    const opened = openKubernetes(io.env, { signal: shutdown.signal });
     if (!opened.ok) return opened;
     const [client, log] = [opened.value, createLog(config.logLevel)];
     void io.untilStopped().then((reason) => {
       log.info({ reason }, 'stopping');
-      end.abort();
+      shutdown.abort();
     });
     return runController({
       client,
@@ -75,9 +75,9 @@ export const controller: CommandSpec = {
       checkIntervalMs,
       health: endpoint,
       hasEvents: events,
-      signal: end.signal,
+      signal: shutdown.signal,
       order: orderFromSecret(client, authoritySecret, config.run),
       log,
-    }).finally(() => end.abort());
+    }).finally(() => shutdown.abort());
   },
 };

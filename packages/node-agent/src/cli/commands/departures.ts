@@ -8,44 +8,52 @@ import type { ForgetReport, LeaveReport } from '../../contract/departures.ts';
 import { nameOrId, plural, printable, shortId } from '../../support/text.ts';
 import { confirm, printResult } from '../answer.ts';
 import { badTimeout, waitFor } from '../ask.ts';
-import { authorityOf, inText, orderOf, withAuthorityKey } from '../authority.ts';
+import {
+  addAuthorityOptions,
+  encodeOrder,
+  loadAuthority,
+  signOrderIfKeyGiven,
+} from '../authority.ts';
 import { type Config, parseDuration } from '../config/index.ts';
 import { upDoneFile } from '../config/places.ts';
 import {
   checkAuthority,
-  checkNamesake,
   checkOperator,
   checkPreview,
   checkQuorum,
-  findLost,
-  forceKeyPath,
-  keyLost,
-  keyNeeded,
+  checkReusedName,
+  findMemberToForget,
+  forceForgetKeyPath,
+  keyLostAdvice,
+  keyNeededAdvice,
   storedKeyPath,
 } from '../forgetAdvice.ts';
-import { waitOutContact, waitToRepeat } from '../forgetWait.ts';
-import { checkLeaveOf, waitUntilAbleToLeave } from '../leaveCheck.ts';
+import { waitBeforeRetry, waitForContactExpiry } from '../forgetWait.ts';
+import { checkRemoteLeave, waitUntilAbleToLeave } from '../leaveCheck.ts';
 import { followLeave, hasNoContainers } from '../leaveProgress.ts';
 import { readRoster } from '../roster.ts';
 import { leaveWarning } from '../sponsors.ts';
 import {
+  alreadyForgottenPlanText,
   confirmedText,
+  forceForgetPlanText,
   forgetPlanText,
   forgottenText,
-  lateNowText,
+  memberLabel,
   replacementText,
-  unsafePlanText,
-  whoText,
 } from '../text/forgetText.ts';
-import type { Caller, CommandContext, CommandSpec } from './types.ts';
+import type { CallerContext, CommandContext, CommandSpec } from './types.ts';
 
 /** Names every member that stays, without shortening the list, so that the operator can notice a missing one. */
-async function remainingText({ config }: Caller, lost: readonly ForgetReport[]): Promise<string> {
+async function remainingMembersText(
+  { config }: CallerContext,
+  targets: readonly ForgetReport[],
+): Promise<string> {
   const members = await callAgent(config.run, 'GET /v1/members');
   if (!members.ok) return 'see "hedgerow member ls"';
   return printable(members.value)
-    .filter(({ member, isGone }) => !isGone && !lost.some((each) => each.member === member))
-    .map(whoText)
+    .filter(({ member, isGone }) => !isGone && !targets.some((each) => each.member === member))
+    .map(memberLabel)
     .join(', ');
 }
 
@@ -96,7 +104,7 @@ export const forget: CommandSpec = {
       )
       .option(...durableFlag)
       .option('--timeout <time>', 'how long to wait for the result, such as 30s or 5m', '1m');
-    withAuthorityKey(command, 'authority key; on an operator host, only --unsafe needs it');
+    addAuthorityOptions(command, 'authority key; on an operator host, only --unsafe needs it');
   },
   async run(context) {
     const { config, command } = context;
@@ -105,22 +113,26 @@ export const forget: CommandSpec = {
     if (timeoutMs === undefined) return badTimeout(timeout);
     const durable = durableOption(context);
     if (!durable.ok) return durable;
-    const isSeveral = command.args.length > 1;
-    if (isSeveral && !unsafe && 'releaseDurable' in durable.value) {
+    const hasSeveralTargets = command.args.length > 1;
+    if (hasSeveralTargets && !unsafe && 'releaseDurable' in durable.value) {
       return refuse(
         'usage',
         '--release-durable counts the addresses of one host. Run "hedgerow forget" once for each host.',
       );
     }
-    const plans = await plansOf(context, command.args);
+    const plans = await fetchForgetPlans(context, command.args);
     if (!plans.ok) return plans;
     const removals = await confirmRemovals(context, plans.value, durable.value);
     if (!removals.ok) return removals;
-    const ended = await removeAll(context, removals.value, timeoutMs);
-    if (!ended.ok) return ended;
+    const reports = await removeAll(context, removals.value, timeoutMs);
+    if (!reports.ok) return reports;
     // Print one JSON document, even for several members.
     if (config.json)
-      return printResult(context, unsafe || isSeveral ? ended.value : ended.value[0], () => '');
+      return printResult(
+        context,
+        unsafe || hasSeveralTargets ? reports.value : reports.value[0],
+        () => '',
+      );
     if (!plans.value[0].isGone && existsSync(upDoneFile)) await adviseReplacement(context);
     return ok(undefined);
   },
@@ -128,7 +140,7 @@ export const forget: CommandSpec = {
 
 /** One request to the agent. Only a force-forget removes more than one member. */
 interface Removal {
-  readonly lost: Reports;
+  readonly targets: Reports;
   readonly request: CallArguments<'POST /v1/forget'>[0];
 }
 
@@ -140,22 +152,30 @@ async function confirmRemovals(
 ): Promise<Result<readonly Removal[]>> {
   const { command, io } = context;
   const { now = false, yes = false, unsafe = false } = command.opts<Flags>();
-  const runs = plans.find(({ isConnected, isGone }) => isConnected && !(unsafe && isGone));
-  if (runs !== undefined) return refusal('connected', 'forget', { member: nameOrId(runs) });
+  const stillRunning = plans.find(({ isConnected, isGone }) => isConnected && !(unsafe && isGone));
+  if (stillRunning !== undefined)
+    return refusal('connected', 'forget', { member: nameOrId(stillRunning) });
   const removals: Removal[] = [];
-  for (const lost of unsafe ? [plans] : plans.map((each): Reports => [each])) {
-    const orders = await prepare(context, lost, durable);
+  for (const targets of unsafe ? [plans] : plans.map((each): Reports => [each])) {
+    const orders = await prepareOrders(context, targets, durable);
     if (!orders.ok) return orders;
-    removals.push({ lost, request: { member: lost[0].member, now, ...durable, ...orders.value } });
+    removals.push({
+      targets,
+      request: { member: targets[0].member, now, ...durable, ...orders.value },
+    });
   }
   const affected = plans.filter(({ isGone }) => unsafe || now || !isGone);
-  if (unsafe) io.err(unsafePlanText(plans, now, await remainingText(context, plans)));
+  if (unsafe) io.err(forceForgetPlanText(plans, now, await remainingMembersText(context, plans)));
   else
     for (const each of affected)
-      io.err(each.isGone ? lateNowText(each) : forgetPlanText(each, now, durable.releaseDurable));
+      io.err(
+        each.isGone
+          ? alreadyForgottenPlanText(each)
+          : forgetPlanText(each, now, durable.releaseDurable),
+      );
   if (yes || affected.length === 0) return ok(removals);
-  const meant = await confirm(io, affected.map(nameOrId).join(' '));
-  return meant.ok ? ok(removals) : meant;
+  const confirmation = await confirm(io, affected.map(nameOrId).join(' '));
+  return confirmation.ok ? ok(removals) : confirmation;
 }
 
 /** Carries out the removals in turn. One that fails does not stop the others, and the result has all failures. */
@@ -175,24 +195,24 @@ async function removeAll(
 
 async function remove(
   context: CommandContext,
-  { lost, request }: Removal,
+  { targets, request }: Removal,
   timeoutMs: number,
 ): Promise<Result<readonly ForgetReport[]>> {
   const { config } = context;
-  const begun = await callAgent(config.run, 'POST /v1/forget', request);
-  if (!begun.ok) return begun;
-  const ended: ForgetReport[] = [];
-  for (const each of lost) {
-    const done = await untilDone(context, each.member, timeoutMs, request);
+  const started = await callAgent(config.run, 'POST /v1/forget', request);
+  if (!started.ok) return started;
+  const reports: ForgetReport[] = [];
+  for (const each of targets) {
+    const done = await waitForForget(context, each.member, timeoutMs, request);
     if (!done.ok) return done;
-    ended.push(done.value);
+    reports.push(done.value);
     const text = request.now && each.isGone ? confirmedText : forgottenText;
     if (!config.json) printResult(context, done.value, text);
   }
-  return ok(ended);
+  return ok(reports);
 }
 
-async function adviseReplacement({ config, io }: Caller): Promise<void> {
+async function adviseReplacement({ config, io }: CallerContext): Promise<void> {
   const status = await callAgent(config.run, 'GET /v1/status');
   const members = await callAgent(config.run, 'GET /v1/members');
   if (status.ok && members.ok)
@@ -205,18 +225,18 @@ type Orders = Pick<CallArguments<'POST /v1/forget'>[0], 'order' | 'unsafe'>;
  * Checks a `forget` and signs its orders before the prompt, so that the operator never confirms a command that must
  * fail.
  */
-async function prepare(
+async function prepareOrders(
   context: CommandContext,
-  lost: Reports,
+  targets: Reports,
   durable: { readonly releaseDurable?: number },
 ): Promise<Result<Orders>> {
   const { yes = false, unsafe = false, now = false } = context.command.opts<Flags>();
-  const [first] = lost;
+  const [first] = targets;
   const quorum = unsafe ? ok(undefined) : await checkQuorum(context, first);
   if (!quorum.ok) return quorum;
   const orders: Result<Orders> = unsafe
-    ? await ordersOf(context, lost)
-    : await orderOf(context, first.member, 'forget');
+    ? await signForceForgetOrders(context, targets)
+    : await signOrderIfKeyGiven(context, first.member, 'forget');
   if (!orders.ok) return orders;
   const signer = (orders.value.order ?? orders.value.unsafe?.orders[0])?.by;
   if (signer === undefined && (now || !first.isGone)) {
@@ -225,42 +245,42 @@ async function prepare(
   }
   // With `--yes`, skip the other checks: there is no prompt, and the agent's own refusal is more complete.
   if (yes) return orders;
-  const trusted = unsafe ? await checkAuthority(context, signer) : ok(undefined);
-  if (!trusted.ok) return trusted;
-  const possible = checkPreview(lost, { unsafe, ...durable });
-  return possible.ok ? orders : possible;
+  const authorityCheck = unsafe ? await checkAuthority(context, signer) : ok(undefined);
+  if (!authorityCheck.ok) return authorityCheck;
+  const previewCheck = checkPreview(targets, { unsafe, ...durable });
+  return previewCheck.ok ? orders : previewCheck;
 }
 
 /** Signs an authority's orders to force-forget these members, with this node as the heir. */
-async function ordersOf(
+async function signForceForgetOrders(
   context: CommandContext,
-  lost: Reports,
+  targets: Reports,
 ): Promise<Result<{ readonly unsafe: { readonly orders: readonly Encoded<GiveUpOrder>[] } }>> {
-  const signer = await authorityOf(context, await forceKeyPath(context));
+  const signer = await loadAuthority(context, await forceForgetKeyPath(context));
   if (!signer.ok && signer.error.code === 'key-missing')
-    return refuse('key-missing', `Nothing was changed. ${keyNeeded}\n${keyLost()}`);
+    return refuse('key-missing', `Nothing was changed. ${keyNeededAdvice}\n${keyLostAdvice()}`);
   if (!signer.ok) return signer;
   const status = await callAgent(context.config.run, 'GET /v1/status');
   if (!status.ok) return status;
   const { network, member: heir } = status.value;
   const { signGiveUp } = await import('@hedgerow/core/entries');
-  const orders = lost.map(({ member }) => signGiveUp(network, signer.value, { member, heir }));
-  return ok({ unsafe: { orders: orders.map(inText) } });
+  const orders = targets.map(({ member }) => signGiveUp(network, signer.value, { member, heir }));
+  return ok({ unsafe: { orders: orders.map(encodeOrder) } });
 }
 
-async function plansOf(
+async function fetchForgetPlans(
   context: CommandContext,
   members: readonly string[],
 ): Promise<Result<Reports>> {
   const plans: ForgetReport[] = [];
   for (const text of members) {
-    const meant = context.command.opts<Flags>().now
-      ? await checkNamesake(context, text)
+    const nameCheck = context.command.opts<Flags>().now
+      ? await checkReusedName(context, text)
       : ok(undefined);
-    if (!meant.ok) return meant;
-    const found = await findLost(context.config.run, text);
+    if (!nameCheck.ok) return nameCheck;
+    const found = await findMemberToForget(context.config.run, text);
     if (!found.ok) return found;
-    const plan = await waitOutContact(context, found.value);
+    const plan = await waitForContactExpiry(context, found.value);
     if (!plan.ok) return plan;
     plans.push(plan.value);
   }
@@ -270,7 +290,7 @@ async function plansOf(
     : ok([first, ...others]);
 }
 
-async function untilDone(
+async function waitForForget(
   context: CommandContext,
   member: string,
   timeoutMs: number,
@@ -284,13 +304,13 @@ async function untilDone(
   );
   if (!last.ok) return last;
   const report = last.value;
-  if (report.state === 'refused' && (await waitToRepeat(context, member))) {
-    const begun = await callAgent(context.config.run, 'POST /v1/forget', request);
-    return begun.ok ? untilDone(context, member, timeoutMs, request) : begun;
+  if (report.state === 'refused' && (await waitBeforeRetry(context, member))) {
+    const started = await callAgent(context.config.run, 'POST /v1/forget', request);
+    return started.ok ? waitForForget(context, member, timeoutMs, request) : started;
   }
   if (report.state === 'refused') {
-    const after = unsafe ? '' : ' Nothing was changed.';
-    return refuse('refused', `${nameOrId(report)} was not forgotten: ${report.message}.${after}`);
+    const suffix = unsafe ? '' : ' Nothing was changed.';
+    return refuse('refused', `${nameOrId(report)} was not forgotten: ${report.message}.${suffix}`);
   }
   if (report.state === 'running') {
     const detail = report.message ?? 'the other hosts have not answered yet';
@@ -300,12 +320,12 @@ async function untilDone(
 }
 
 /** How long an agent may take to stop once its node has left. */
-const endingMs = 15_000;
+const agentExitTimeoutMs = 15_000;
 
-const leftText =
+const leftClusterText =
   'This host has left: other hosts own its address space, and its agent has stopped. You can remove its state directory';
 
-const withoutKey =
+const keyLossWarning =
   'No host keeps another copy, and you may need it to admit hosts, add pools or resolve disputes';
 
 /** `hedgerow leave`: starts the leave, prints what it waits for, and returns once the agent has exited. */
@@ -324,7 +344,7 @@ export const leave: CommandSpec = {
       'begin even if the host cannot finish now; it allocates nothing while it waits',
     );
     command.option('--yes', 'do not ask for confirmation on a terminal while containers run');
-    withAuthorityKey(
+    addAuthorityOptions(
       command,
       'authority key that signs the order for another host; an operator host needs none',
     );
@@ -342,40 +362,42 @@ export const leave: CommandSpec = {
         'usage',
         `--release-durable works only on the host that leaves: run it on ${other}.`,
       );
-    if (other !== undefined) return leaveThere(context, other);
-    const able = force ? ok(undefined) : await waitUntilAbleToLeave(context, 'leave', timeoutMs);
+    if (other !== undefined) return orderRemoteLeave(context, other);
+    const leaveCheck = force
+      ? ok(undefined)
+      : await waitUntilAbleToLeave(context, 'leave', timeoutMs);
     // Ignore other errors here. If the agent itself fails, the request to leave reports that.
-    if (!able.ok && able.error.code === 'cannot-leave') return able;
-    const lost = await rightsLost(context);
-    const meant = await confirmLeave(context, lost);
-    if (!meant.ok) return meant;
+    if (!leaveCheck.ok && leaveCheck.error.code === 'cannot-leave') return leaveCheck;
+    const rightsWarning = await lastOperatorWarning(context);
+    const confirmation = await confirmLeave(context, rightsWarning);
+    if (!confirmation.ok) return confirmation;
     const left = await leaveCluster(context, timeout, durable.value);
     if (!left.ok) return left;
     const key = await storedKeyPath(context);
     return printResult(context, left.value, () =>
       key === undefined
-        ? `${leftText}.`
-        : `${leftText}, but first copy the authority key ${key} to a safe place. ${withoutKey}.`,
+        ? `${leftClusterText}.`
+        : `${leftClusterText}, but first copy the authority key ${key} to a safe place. ${keyLossWarning}.`,
     );
   },
 };
 
 /** Makes this node leave without confirmation, and waits until its agent has exited. Prints only warnings and progress. */
 export async function leaveCluster(
-  context: Caller,
+  context: CallerContext,
   timeout: string,
   durable: { readonly releaseDurable?: number },
 ): Promise<Result<LeaveReport>> {
   const { config, io } = context;
   const timeoutMs = parseDuration(timeout);
   if (timeoutMs === undefined) return badTimeout(timeout);
-  const lost = await rightsLost(context);
-  const begun = await callAgent(config.run, 'POST /v1/leave', durable);
-  if (!begun.ok) return begun;
-  if (lost !== undefined) io.err(`warning: ${lost}`);
+  const rightsWarning = await lastOperatorWarning(context);
+  const started = await callAgent(config.run, 'POST /v1/leave', durable);
+  if (!started.ok) return started;
+  if (rightsWarning !== undefined) io.err(`warning: ${rightsWarning}`);
   const key = await storedKeyPath(context);
   if (key !== undefined) {
-    io.err(`warning: ${key} is an authority key. Copy it to a safe place. ${withoutKey}.`);
+    io.err(`warning: ${key} is an authority key. Copy it to a safe place. ${keyLossWarning}.`);
   }
   const last = await followLeave(context, timeoutMs);
   if (!last.ok) return last;
@@ -385,7 +407,7 @@ export async function leaveCluster(
   if (last.value.state !== 'left') {
     return refusal('timeout', 'leave', { timeout });
   }
-  if (!(await untilEnded(config, endingMs))) {
+  if (!(await waitForAgentExit(config, agentExitTimeoutMs))) {
     io.err(
       'warning: the agent of this host is still running. Stop it before you start another one.',
     );
@@ -394,21 +416,21 @@ export async function leaveCluster(
 }
 
 /** Orders another member to leave. Does not wait, because its containers may run for hours. */
-async function leaveThere(context: CommandContext, text: string): Promise<Result<unknown>> {
+async function orderRemoteLeave(context: CommandContext, text: string): Promise<Result<unknown>> {
   const { run } = context.config;
   const found = await callAgent(run, 'GET /v1/forget', { member: text });
   if (!found.ok) return found;
   const { member } = found.value;
-  const order = await orderOf(context, member, 'leave');
+  const order = await signOrderIfKeyGiven(context, member, 'leave');
   if (!order.ok) return order;
-  const able = await checkOrder(context, member);
-  if (!able.ok) return able;
-  const lost = await rightsLost(context, member);
-  const meant = await confirmLeave(context, lost, member);
-  if (!meant.ok) return meant;
+  const leaveCheck = await checkOrder(context, member);
+  if (!leaveCheck.ok) return leaveCheck;
+  const rightsWarning = await lastOperatorWarning(context, member);
+  const confirmation = await confirmLeave(context, rightsWarning, member);
+  if (!confirmation.ok) return confirmation;
   const response = await callAgent(run, 'POST /v1/members/leave', { member, ...order.value });
   if (!response.ok) return response;
-  if (lost !== undefined) context.io.err(`warning: ${lost}`);
+  if (rightsWarning !== undefined) context.io.err(`warning: ${rightsWarning}`);
   return printResult(context, response.value, ({ name }) => {
     const who = name || shortId(member);
     return `${who} was ordered to leave. It allocates no new addresses, hands over its blocks as its containers end, and then stops.`;
@@ -426,21 +448,21 @@ async function checkOrder(
   if (command.opts<{ force?: boolean }>().force) return ok(undefined);
   const roster = await readRoster(config.run);
   if (!roster.ok) return ok(undefined);
-  const able = checkLeaveOf(roster.value, member);
-  if (able.ok) return able;
+  const leaveCheck = checkRemoteLeave(roster.value, member);
+  if (leaveCheck.ok) return leaveCheck;
   return refuse(
-    able.error.code,
-    `${able.error.message} Nothing was changed. With --force, it stops allocating now and leaves once that is possible.`,
+    leaveCheck.error.code,
+    `${leaveCheck.error.message} Nothing was changed. With --force, it stops allocating now and leaves once that is possible.`,
   );
 }
 
 /**
  * Asks for confirmation on a terminal if containers run on the leaving member, by default this node. Scripts are never
- * asked. `lost` is the warning that no other member may admit or forget.
+ * asked. `rightsWarning` is the warning that no other member may admit or forget.
  */
 async function confirmLeave(
   { config, command, io }: CommandContext,
-  lost: string | undefined,
+  rightsWarning: string | undefined,
   member?: string,
 ): Promise<Result<void>> {
   if (io.ask === undefined || config.json || command.opts<{ yes?: boolean }>().yes === true)
@@ -448,8 +470,9 @@ async function confirmLeave(
   const status = await callAgent(config.run, 'GET /v1/status');
   if (!status.ok) return status;
   // Skip the confirmation if the command will only wait for a leave in progress, or if the agent will refuse the leave.
-  const isSettled = ['leaving', 'quarantined'].includes(status.value.state);
-  if (member === undefined && (isSettled || status.value.peers.length === 0)) return ok(undefined);
+  const needsNoPrompt = ['leaving', 'quarantined'].includes(status.value.state);
+  if (member === undefined && (needsNoPrompt || status.value.peers.length === 0))
+    return ok(undefined);
   const nodes = await callAgent(config.run, 'GET /v1/nodes');
   if (!nodes.ok) return nodes;
   const node = nodes.value.find((each) => each.member === (member ?? status.value.member));
@@ -460,13 +483,16 @@ async function confirmLeave(
   const who = nameOrId(node);
   io.err(
     `Containers on ${who} use ${plural(used, 'address')}. Once it leaves, no container can start there, and it finishes only when ` +
-      `these have stopped. This cannot be undone: the machine can return only as a new member.${lost === undefined ? '' : ` Also, ${lost}`}`,
+      `these have stopped. This cannot be undone: the machine can return only as a new member.${rightsWarning === undefined ? '' : ` Also, ${rightsWarning}`}`,
   );
   return confirm(io, who);
 }
 
 /** A warning if the member, by default this node, is the last that may admit or forget. A failure here does not stop the leave. */
-async function rightsLost({ config }: Caller, member?: string): Promise<string | undefined> {
+async function lastOperatorWarning(
+  { config }: CallerContext,
+  member?: string,
+): Promise<string | undefined> {
   const status = await callAgent(config.run, 'GET /v1/status');
   const members = await callAgent(config.run, 'GET /v1/members');
   if (!status.ok || !members.ok) return undefined;
@@ -474,7 +500,7 @@ async function rightsLost({ config }: Caller, member?: string): Promise<string |
 }
 
 /** Waits until the agent has closed its API and its database, so that another can start. False after the timeout. */
-async function untilEnded(
+async function waitForAgentExit(
   { run, state }: Pick<Config, 'run' | 'state'>,
   timeoutMs: number,
 ): Promise<boolean> {

@@ -4,13 +4,13 @@ import type { DisputesReport, RulingPlan } from '../../contract/disputes.ts';
 import type { NamedMember } from '../../contract/members.ts';
 import { nameOrId, plural } from '../../support/text.ts';
 import { printResult } from '../answer.ts';
-import { show } from '../ask.ts';
-import { authorityOf, publish, withAuthorityKey } from '../authority.ts';
-import { titled } from '../text/terminal.ts';
+import { printAnswer } from '../ask.ts';
+import { addAuthorityOptions, loadAuthority, publish } from '../authority.ts';
+import { tableWithHeader } from '../text/terminal.ts';
 import type { CommandSpec } from './types.ts';
 
 /** The most members to name in one line about a dispute. */
-const maxNamed = 4;
+const maxNamesShown = 4;
 
 /** Text of `dispute ls`. */
 export function disputesText({ disputes, total, waitsFor }: DisputesReport): string {
@@ -25,23 +25,23 @@ export function disputesText({ disputes, total, waitsFor }: DisputesReport): str
   ]);
   const titles = ['ADDRESSES', 'POOL', 'GRANTED TWICE BY', 'KNOWN SINCE (UTC)', 'ACCEPTED BY'];
   const more = total > disputes.length ? [`and ${total - disputes.length} more`] : [];
-  const waits = waitsFor.length === 0 ? [] : [waitsText(waitsFor)];
-  return [titled([...titles, 'ALSO GRANTED TO'], rows), ...more, ...waits].join('\n');
+  const waitLines = waitsFor.length === 0 ? [] : [awaitedMembersText(waitsFor)];
+  return [tableWithHeader([...titles, 'ALSO GRANTED TO'], rows), ...more, ...waitLines].join('\n');
 }
 
 /** The message that `dispute end` prints on success. */
 export function resolvedText({ disputes, waitsFor }: RulingPlan): string {
-  const what = `${plural(disputes, 'dispute')} resolved: the hosts that accepted the addresses keep them, and the donor cannot grant them again.`;
-  return waitsFor.length === 0 ? what : `${what}\n${waitsText(waitsFor)}`;
+  const summary = `${plural(disputes, 'dispute')} resolved: the hosts that accepted the addresses keep them, and the donor cannot grant them again.`;
+  return waitsFor.length === 0 ? summary : `${summary}\n${awaitedMembersText(waitsFor)}`;
 }
 
-function waitsText(members: readonly NamedMember[]): string {
+function awaitedMembersText(members: readonly NamedMember[]): string {
   return `Some addresses stay closed until these hosts confirm that they use none of them: ${namesOf(members)}. A host confirms once its containers with those addresses have ended, and its durable ones are released with "hedgerow addr rm". If one is permanently off or compromised, revoke or forget it, then run "hedgerow dispute end" again.`;
 }
 
 function namesOf(members: readonly NamedMember[]): string {
-  const names = members.slice(0, maxNamed).map(nameOrId);
-  const more = members.length > maxNamed ? [`${members.length - maxNamed} more`] : [];
+  const names = members.slice(0, maxNamesShown).map(nameOrId);
+  const more = members.length > maxNamesShown ? [`${members.length - maxNamesShown} more`] : [];
   return [...names, ...more].join(', ');
 }
 
@@ -52,7 +52,8 @@ const disputeLs: CommandSpec = {
   group,
   usage: 'ls',
   help: 'list addresses that a host granted more than once, with the donor and the recipients',
-  run: (context) => show(context, callAgent(context.config.run, 'GET /v1/disputes'), disputesText),
+  run: (context) =>
+    printAnswer(context, callAgent(context.config.run, 'GET /v1/disputes'), disputesText),
 };
 
 /** `hedgerow dispute end` */
@@ -65,11 +66,11 @@ const disputeEnd: CommandSpec = {
       '--against <host...>',
       'hosts that yield where two hosts accepted the same addresses (name, id or id prefix)',
     );
-    withAuthorityKey(command);
+    addAuthorityOptions(command);
   },
   async run(context) {
     const { config, command } = context;
-    const signer = await authorityOf(context);
+    const signer = await loadAuthority(context);
     if (!signer.ok) return signer;
     const { against = [] } = command.opts<{ against?: readonly string[] }>();
     const query = {

@@ -40,9 +40,9 @@ export const docker: CommandSpec = {
     }
     const { createLog } = await import('../createLog.ts');
     const { runDriver } = await import('../../integrations/docker/index.ts');
-    const places = { runDir: config.run, stateDir: config.state, socket, engine };
+    const paths = { runDir: config.run, stateDir: config.state, socket, engine };
     return runDriver(
-      { ...places, checkIntervalMs, log: createLog(config.logLevel) },
+      { ...paths, checkIntervalMs, log: createLog(config.logLevel) },
       io.untilStopped,
     );
   },

@@ -7,7 +7,7 @@ import { alreadyPrinted, printResult } from '../answer.ts';
 import { helmLines } from '../helmAdvice.ts';
 import { collect } from '../options.ts';
 import { stepsToShow } from '../outageSteps.ts';
-import { isContained, surroundingsOf } from '../surroundings.ts';
+import { detectEnvironment, isInContainer } from '../surroundings.ts';
 import type { CommandSpec } from './types.ts';
 
 /**
@@ -21,9 +21,9 @@ export const confDirs: readonly string[] = ['/etc/cni/net.d', '/opt/cni/config']
  * Returns the paths at which this container sees the host's `dirs`: in place, or under /host. It omits /usr/lib/cni,
  * which belongs to the container's image.
  */
-function mounted(dirs: readonly string[]): readonly string[] {
-  const places = dirs.flatMap((dir) => [dir, `/host${dir}`]);
-  return places.filter((dir) => dir !== '/usr/lib/cni' && existsSync(dir));
+function mountedDirs(dirs: readonly string[]): readonly string[] {
+  const candidates = dirs.flatMap((dir) => [dir, `/host${dir}`]);
+  return candidates.filter((dir) => dir !== '/usr/lib/cni' && existsSync(dir));
 }
 
 /** `hedgerow doctor` checks this host, and fails if it finds a problem. It needs no running agent. */
@@ -46,21 +46,21 @@ export const doctor: CommandSpec = {
   async run(context) {
     const { command, io } = context;
     const flags = command.opts<{ binDir?: readonly string[]; confDir?: readonly string[] }>();
-    const contained = isContained(surroundingsOf(io.env));
-    const places = {
-      binDirs: flags.binDir ?? (contained ? mounted(binDirs) : binDirs),
-      confDirs: flags.confDir ?? (contained ? mounted(confDirs) : confDirs),
+    const inContainer = isInContainer(detectEnvironment(io.env));
+    const cniDirs = {
+      binDirs: flags.binDir ?? (inContainer ? mountedDirs(binDirs) : binDirs),
+      confDirs: flags.confDir ?? (inContainer ? mountedDirs(confDirs) : confDirs),
     };
     const { diagnose, doctorText, gatherFacts } = await import('../doctor/index.ts');
     const { hostToDiagnose } = await import('./up/realHost.ts');
-    const facts = await gatherFacts(context.config, places, hostToDiagnose(context));
+    const facts = await gatherFacts(context.config, cniDirs, hostToDiagnose(context));
     const { status } = facts.agent;
     const comparison =
       status && (await callAgent(context.config.run, 'POST /v1/cluster/duplicates'));
     const diagnosis = diagnose({ ...facts, ...(comparison && { comparison }) });
     const recovery = status && !context.config.json ? await stepsToShow(context, status) : [];
-    const shown = recovery.length > 0 ? { ...diagnosis, recovery } : diagnosis;
-    const printed = printResult(context, shown, (all) =>
+    const report = recovery.length > 0 ? { ...diagnosis, recovery } : diagnosis;
+    const printed = printResult(context, report, (all) =>
       [doctorText(all, io), ...helmLines(io.env, all.findings)].join('\n'),
     );
     return diagnosis.problems === 0 ? printed : refuse(alreadyPrinted, 'at least one check failed');

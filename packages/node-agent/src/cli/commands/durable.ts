@@ -8,7 +8,7 @@ import { callAgent } from '../../api/index.ts';
 import type { DurableAllocation } from '../../contract/durable.ts';
 import { supplyOf } from '../../integrations/restart/retry.ts';
 import { answers } from '../../support/sockets.ts';
-import { show } from '../ask.ts';
+import { printAnswer } from '../ask.ts';
 import { collect } from '../options.ts';
 import type { CommandSpec } from './types.ts';
 
@@ -16,12 +16,15 @@ import type { CommandSpec } from './types.ts';
  * The refusal of a durable name with U+FFFD. Node replaces invalid bytes in arguments with that character, so different
  * names would become one.
  */
-const notUtf8 = refuse('bad-name', 'The name is not valid UTF-8, or contains U+FFFD. Use another.');
+const notUtf8Refusal = refuse(
+  'bad-name',
+  'The name is not valid UTF-8, or contains U+FFFD. Use another.',
+);
 
 /** Waits for an agent that systemd has just started, because scripts request their addresses at boot. */
-async function untilStarted(runDir: string): Promise<void> {
-  const untilMs = performance.now() + startWaitMs;
-  while (performance.now() < untilMs && wasJustStarted(nodeHost, runDir)) {
+async function waitForAgentStart(runDir: string): Promise<void> {
+  const deadlineMs = performance.now() + startWaitMs;
+  while (performance.now() < deadlineMs && wasJustStarted(nodeHost, runDir)) {
     if (supplyOf(runDir) !== 'none' && (await answers(agentSocketPath(runDir)))) return;
     await sleep(100);
   }
@@ -54,7 +57,7 @@ const addrAdd: CommandSpec = {
       .option('--adopt', 'confirm that the named device already uses the requested address');
   },
   run: async (context) => {
-    if (context.command.args[0]?.includes('\ufffd')) return notUtf8;
+    if (context.command.args[0]?.includes('\ufffd')) return notUtf8Refusal;
     const { pool = ['default'], address, fallback, adopt } = context.command.opts<AddFlags>();
     const fallbackPools = fallback && { [pool[0] ?? '']: fallback };
     const body = {
@@ -64,9 +67,11 @@ const addrAdd: CommandSpec = {
       fallbackPools,
       adopt,
     };
-    await untilStarted(context.config.run);
-    return show(context, callAgent(context.config.run, 'POST /v1/durable', body), (all) =>
-      all.map((each) => each.address).join('\n'),
+    await waitForAgentStart(context.config.run);
+    return printAnswer(
+      context,
+      callAgent(context.config.run, 'POST /v1/durable', body),
+      (allocations) => allocations.map((each) => each.address).join('\n'),
     );
   },
 };
@@ -81,17 +86,18 @@ const addrRm: CommandSpec = {
       .option('--address <address>', 'release only this address; the name is then optional');
   },
   run: async (context) => {
-    if (context.command.args[0]?.includes('\ufffd')) return notUtf8;
+    if (context.command.args[0]?.includes('\ufffd')) return notUtf8Refusal;
     const { pool, address } = context.command.opts<{ pool?: string[]; address?: string }>();
     const body = { name: context.command.args[0], pools: pool, address };
     const released = callAgent(context.config.run, 'POST /v1/durable/release', body);
-    return show(context, released, releasedText);
+    return printAnswer(context, released, releasedText);
   },
 };
 
-function releasedText(all: readonly DurableAllocation[]): string {
-  if (all.length === 0) return 'nothing was released: this host has no such durable address';
-  return all.map(({ address, pool }) => `released ${address} of pool ${pool}`).join('\n');
+function releasedText(allocations: readonly DurableAllocation[]): string {
+  if (allocations.length === 0)
+    return 'nothing was released: this host has no such durable address';
+  return allocations.map(({ address, pool }) => `released ${address} of pool ${pool}`).join('\n');
 }
 
 /** The commands of this file, in the order of the help. */

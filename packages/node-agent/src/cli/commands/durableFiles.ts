@@ -6,7 +6,7 @@ import { type Columns, fields } from '../../support/durableFile/rows.ts';
 import { fileErrorText } from '../../support/fileErrorText.ts';
 import { readInputBytes } from '../../support/inputFile.ts';
 import { plural } from '../../support/text.ts';
-import { show } from '../ask.ts';
+import { printAnswer } from '../ask.ts';
 import type { Io } from '../io.ts';
 import { collect } from '../options.ts';
 import type { CommandSpec } from './types.ts';
@@ -47,7 +47,7 @@ const addrExport: CommandSpec = {
       allowStale,
       discarded,
     });
-    if (file.ok) (io.verbatim ?? io.out)(file.value.data.trimEnd());
+    if (file.ok) (io.printVerbatim ?? io.out)(file.value.data.trimEnd());
     return file;
   },
 };
@@ -90,21 +90,21 @@ const addrImport: CommandSpec = {
     const { pool, adopt, dryRun, encoding, complete, column } = command.opts<ImportFlags>();
     const columns = column ? parseColumns(column) : ok(undefined);
     if (!columns.ok) return columns;
-    const bytes = await read(command.args[0] ?? '', io);
+    const bytes = await readImportFile(command.args[0] ?? '', io);
     if (!bytes.ok) return bytes;
     const text = decodeFile(bytes.value, encoding);
     if (!text.ok) return text;
     const options = { pools: pool, adopt, dryRun, complete, columns: columns.value };
-    return show(
+    return printAnswer(
       context,
       sendImport(config.run, text.value, options),
       ({ added, unchanged, unverified }) =>
-        `${dryRun ? 'would import' : 'imported'} ${plural(added, 'address')}; ${unchanged} unchanged${unverified ? stillUnverified : ''}`,
+        `${dryRun ? 'would import' : 'imported'} ${plural(added, 'address')}; ${unchanged} unchanged${unverified ? stillUnverifiedNote : ''}`,
     );
   },
 };
 
-const stillUnverified =
+const stillUnverifiedNote =
   '\nAutomatic allocation stays suspended, because this file is not the complete list. If no other name is missing, repeat the import with --complete.';
 
 function parseColumns(choices: readonly string[]): Result<Columns> {
@@ -122,10 +122,10 @@ function parseColumns(choices: readonly string[]): Result<Columns> {
   return ok(columns);
 }
 
-async function read(path: string, { piped }: Io): Promise<Result<Buffer>> {
+async function readImportFile(path: string, { readPiped }: Io): Promise<Result<Buffer>> {
   try {
     if (path !== '-') return ok(readInputBytes(path, 'address list'));
-    if (piped) return ok(await piped('address list'));
+    if (readPiped) return ok(await readPiped('address list'));
     return refuse('usage', 'Standard input is a terminal. Pipe the file to it, or name the file.');
   } catch (error) {
     return refuse('usage', `Cannot read ${path}: ${fileErrorText(error)}.`);

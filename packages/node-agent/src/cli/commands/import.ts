@@ -13,9 +13,9 @@ import type {
   WayBack,
 } from '../../integrations/import/index.ts';
 import { printResult } from '../answer.ts';
-import { withAuthorityKey } from '../authority.ts';
+import { addAuthorityOptions } from '../authority.ts';
 import { collect } from '../options.ts';
-import { placeFile } from '../placeFile.ts';
+import { installFile } from '../placeFile.ts';
 import { changePool } from './pools.ts';
 import type { CommandContext, CommandSpec } from './types.ts';
 
@@ -61,8 +61,8 @@ const importWhereabouts: CommandSpec = {
   usage: 'whereabouts',
   help: 'take over a CNI network from whereabouts on this host; running pods keep their addresses',
   setUp: (command) => {
-    const what = 'the output of `kubectl get ippools.whereabouts.cni.cncf.io -A -o json`';
-    cniOptions(command).option('--ippools <file>', what);
+    const help = 'the output of `kubectl get ippools.whereabouts.cni.cncf.io -A -o json`';
+    cniOptions(command).option('--ippools <file>', help);
   },
   run: (context) => importCni(context, 'whereabouts'),
 };
@@ -76,15 +76,15 @@ const importDocker: CommandSpec = {
     commonOptions(command)
       .option('--network <name>', 'the Docker network')
       .option('--engine <path>', "socket of Docker's API", defaultEngine);
-    withAuthorityKey(command);
+    addAuthorityOptions(command);
   },
   async run(context) {
     const { network, engine = defaultEngine, undo } = context.command.opts<Flags>();
     if (network === undefined)
       return refuse('usage', 'Name the network with --network, as `docker network ls` lists it.');
     const { dockerSource, undoDocker } = await import('../../integrations/import/index.ts');
-    const site = await siteOf(context);
-    if (!undo) return carryOut(context, site, dockerSource(site, engine, network));
+    const site = await createImportSite(context);
+    if (!undo) return runImport(context, site, dockerSource(site, engine, network));
     return printUndoResult(context, await undoDocker(site, network, undoOptions(context)));
   },
 };
@@ -132,23 +132,23 @@ async function importCni(
   }
   const network = { allocator, conf, options: { ippools, subnets: subnet, name } };
   const { cniSource, undoNetwork } = await import('../../integrations/import/index.ts');
-  const site = await siteOf(context);
-  if (!undo) return carryOut(context, site, cniSource(site, network));
+  const site = await createImportSite(context);
+  if (!undo) return runImport(context, site, cniSource(site, network));
   return printUndoResult(context, await undoNetwork(site, network, undoOptions(context)));
 }
 
-async function siteOf({ config, command }: CommandContext): Promise<Site> {
+async function createImportSite({ config, command }: CommandContext): Promise<Site> {
   const { openAllocator } = await import('../../allocator/index.ts');
   return {
     runDir: config.run,
     stateDir: config.state,
     ignoredNetworks: command.opts<Flags>().ignoreNetwork,
     allocatorOf: (network) => openAllocator({ network, runDir: config.run, isAdopting: true }),
-    placeFile,
+    placeFile: installFile,
   };
 }
 
-async function carryOut(
+async function runImport(
   context: CommandContext,
   site: Site,
   source: Source,
@@ -158,36 +158,40 @@ async function carryOut(
   const { planText, refusalsIn, takeOver, withDuplicatesElsewhere } = await import(
     '../../integrations/import/index.ts'
   );
-  const first = await source.plan();
-  const isDoubtful = first.ok && first.value.steps.some(({ state }) => state === 'refused');
-  const local = isDoubtful ? await sleep(replanDelayMs).then(source.plan) : first;
-  if (!local.ok) return local;
-  const plan = await withDuplicatesElsewhere(site, local.value);
-  const refused = partly ? 0 : refusalsIn(plan);
-  const problems = refused === 1 ? 'the problem' : `the ${refused} problems`;
+  const firstPlan = await source.plan();
+  const hasRefusedStep =
+    firstPlan.ok && firstPlan.value.steps.some(({ state }) => state === 'refused');
+  const localPlan = hasRefusedStep ? await sleep(replanDelayMs).then(source.plan) : firstPlan;
+  if (!localPlan.ok) return localPlan;
+  const plan = await withDuplicatesElsewhere(site, localPlan.value);
+  const refusalCount = partly ? 0 : refusalsIn(plan);
+  const problems = refusalCount === 1 ? 'the problem' : `the ${refusalCount} problems`;
   const refusal = `Nothing was changed. Resolve ${problems} marked REFUSE, or add --partly to do the rest.`;
-  const last = refused > 0 ? `${refusal} Then add --yes.` : dryRunText;
-  if (!yes) return printResult(context, plan, (each) => `${planText(each)}\n${last}`);
-  if (refused > 0) {
+  const lastLine = refusalCount > 0 ? `${refusal} Then add --yes.` : dryRunText;
+  if (!yes) return printResult(context, plan, (each) => `${planText(each)}\n${lastLine}`);
+  if (refusalCount > 0) {
     context.io.err(planText(plan));
     return refuse('refused', refusal);
   }
-  const excluded = await exclude(context, plan);
+  const excluded = await applyExclusions(context, plan);
   const done = excluded.ok ? await takeOver(site, source, plan) : excluded;
   if (!done.ok) return done;
   const { conf } = context.command.opts<Flags>();
   return printResult(context, done.value, (each) =>
-    [planText(each), nextText(source, each), ...(each.isComplete ? unreadText(conf) : [])].join(
-      '\n',
-    ),
+    [
+      planText(each),
+      nextStepText(source, each),
+      ...(each.isComplete ? unreadConfWarning(conf) : []),
+    ].join('\n'),
   );
 }
 
 /** Warns if runtimes do not read this network file by default. The import cannot tell which file is really in use. */
-function unreadText(conf: string | undefined): readonly string[] {
+function unreadConfWarning(conf: string | undefined): readonly string[] {
   if (conf === undefined) return [];
-  const isUsual = dirname(resolve(conf)).endsWith('/net.d') && /\.(conf|conflist|json)$/.test(conf);
-  if (isUsual) return [];
+  const isDefaultLocation =
+    dirname(resolve(conf)).endsWith('/net.d') && /\.(conf|conflist|json)$/.test(conf);
+  if (isDefaultLocation) return [];
   return [
     `Runtimes do not read ${conf} by default. If it is a copy or a NetworkAttachmentDefinition, install or apply it ` +
       'before the migration ends: until then the old allocator still allocates.',
@@ -195,7 +199,10 @@ function unreadText(conf: string | undefined): readonly string[] {
 }
 
 /** Excludes gateways and auxiliary addresses from their pools, which takes the key of an authority. */
-async function exclude(context: CommandContext, { exclusions }: Plan): Promise<Result<unknown>> {
+async function applyExclusions(
+  context: CommandContext,
+  { exclusions }: Plan,
+): Promise<Result<unknown>> {
   for (const pool of new Set(exclusions.map((each) => each.pool))) {
     const changes = exclusions
       .filter((each) => each.pool === pool)
@@ -213,7 +220,7 @@ async function exclude(context: CommandContext, { exclusions }: Plan): Promise<R
 }
 
 /** Describes the state after the import, and the operator's next step. */
-function nextText(source: Source, outcome: Outcome): string {
+function nextStepText(source: Source, outcome: Outcome): string {
   const { isComplete, manualStep, objections, fenced, ended } = outcome;
   if (!isComplete && objections.length === 0 && manualStep === undefined) {
     return (
@@ -228,7 +235,7 @@ function nextText(source: Source, outcome: Outcome): string {
         : manualStep;
     return `Not finished: the old allocator is still in use, and Hedgerow stays out of its range.\n${todo}, then run this command again.`;
   }
-  const until =
+  const restriction =
     source.ranges === 'per-node'
       ? 'Each imported host allocates only in its own former range'
       : 'No host allocates in the old range';
@@ -236,7 +243,7 @@ function nextText(source: Source, outcome: Outcome): string {
     'Done: no container was restarted.',
     ...fenced.map(
       (pool) =>
-        `${until} until the migration ends. When every host has imported, run "hedgerow migration end ${pool}".`,
+        `${restriction} until the migration ends. When every host has imported, run "hedgerow migration end ${pool}".`,
     ),
     ...ended.map(
       (pool) =>
@@ -246,20 +253,21 @@ function nextText(source: Source, outcome: Outcome): string {
   ].join('\n');
 }
 
-function undoOptions({ command }: CommandContext): { isReal: boolean; isForced: boolean } {
+function undoOptions({ command }: CommandContext): { shouldApply: boolean; isForced: boolean } {
   const { yes = false, force = false } = command.opts<Flags>();
-  return { isReal: yes, isForced: force };
+  return { shouldApply: yes, isForced: force };
 }
 
-function printUndoResult(context: CommandContext, way: Result<WayBack>): Result<unknown> {
-  if (!way.ok) return way;
-  const done = "Done: no container was restarted. Hedgerow stays out of the old allocator's range.";
-  return printResult(context, way.value, ({ held, folder, notes }) =>
+function printUndoResult(context: CommandContext, undoResult: Result<WayBack>): Result<unknown> {
+  if (!undoResult.ok) return undoResult;
+  const doneText =
+    "Done: no container was restarted. Hedgerow stays out of the old allocator's range.";
+  return printResult(context, undoResult.value, ({ held, folder, notes }) =>
     [
       ...(folder === undefined ? [] : [`Leases in ${folder}:`]),
       ...held.map((each) => `  return  ${each.address}  ${each.container}:${each.interface}`),
       ...notes.map((note) => `  note    ${note}`),
-      undoOptions(context).isReal ? done : dryRunText,
+      undoOptions(context).shouldApply ? doneText : dryRunText,
     ].join('\n'),
   );
 }

@@ -14,9 +14,15 @@ import { fileErrorText } from '../../support/fileErrorText.ts';
 import { plural } from '../../support/text.ts';
 import { printResult } from '../answer.ts';
 import { nodeOptions } from '../config/index.ts';
-import { inFlags } from '../inFlags.ts';
-import { readTokenInput, tokenOptions, untilJoined, waitMsOf, waitOption } from '../joining.ts';
-import { placeFile } from '../placeFile.ts';
+import { withFlagNames } from '../inFlags.ts';
+import {
+  joinWithRetries,
+  parseWaitOption,
+  readTokenInput,
+  tokenOptions,
+  waitOption,
+} from '../joining.ts';
+import { installFile } from '../placeFile.ts';
 import type { CommandContext, CommandSpec } from './types.ts';
 
 interface Flags {
@@ -27,14 +33,14 @@ interface Flags {
   readonly yes?: boolean;
 }
 
-const steps = `1. On every host, with its agent stopped:   hedgerow import 623671a --export HOST.json --yes
+const stepsHelp = `1. On every host, with its agent stopped:   hedgerow import 623671a --export HOST.json --yes
 2. On one host, with all those files:       hedgerow import 623671a --found *.json --yes
 3. Start its agent. On every other host:    hedgerow import 623671a TOKEN --yes`;
 
-const notYet = 'Nothing was changed: add --yes to run this step.';
+const dryRunText = 'Nothing was changed: add --yes to run this step.';
 
 /** `hedgerow import 623671a` converts a cluster of release 0.1.0. Each of its three steps may be repeated. */
-export const import623671a: CommandSpec = {
+export const importV010: CommandSpec = {
   group: 'import',
   usage: '623671a [token]',
   help: 'upgrade a cluster of the release 623671a: --export on every host, --found on one, then the token on the others',
@@ -62,21 +68,21 @@ export const import623671a: CommandSpec = {
     const chosen = [file, found, context.command.args[0] ?? tokenFile].filter(
       (each) => each !== undefined,
     );
-    if (chosen.length !== 1) return refuse('usage', `Name one of the three steps:\n${steps}`);
+    if (chosen.length !== 1) return refuse('usage', `Name one of the three steps:\n${stepsHelp}`);
     if (gone !== undefined && found === undefined)
       return refuse('usage', '--gone goes with --found.');
     const { importedHere } = await import('../../integrations/release623671a/index.ts');
     if (importedHere(context.config.state)) return printAlreadyImported(context);
     if (file !== undefined) return exportStep(context, file);
-    return found === undefined ? joinStep(context) : foundStep(context, found, gone ?? []);
+    return found === undefined ? joinStep(context) : foundingStep(context, found, gone ?? []);
   },
 };
 
-function placesOf({ config }: CommandContext): Places {
+function nodeDirectories({ config }: CommandContext): Places {
   return { stateDir: config.state, runDir: config.run };
 }
 
-function isDry({ command }: CommandContext): boolean {
+function isDryRun({ command }: CommandContext): boolean {
   return command.opts<Flags>().yes !== true;
 }
 
@@ -94,13 +100,13 @@ async function exportStep(context: CommandContext, file: string): Promise<Result
   } catch (error) {
     return refuse('usage', `Cannot write ${file}: ${fileErrorText(error)}. Nothing was changed.`);
   }
-  const plan = await exportNode(placesOf(context), isDry(context));
+  const plan = await exportNode(nodeDirectories(context), isDryRun(context));
   if (!plan.ok) return plan;
-  const answer = { ...plan.value, changed: !isDry(context) };
-  if (isDry(context))
-    return printResult(context, answer, (each) => `${exportText(each)}\n${notYet}`);
+  const answer = { ...plan.value, changed: !isDryRun(context) };
+  if (isDryRun(context))
+    return printResult(context, answer, (each) => `${exportText(each)}\n${dryRunText}`);
   const text = `${JSON.stringify(plan.value.exported, undefined, 2)}\n`;
-  const placed = placeFile(file, Buffer.from(text), 0o644);
+  const placed = installFile(file, Buffer.from(text), 0o644);
   if (!placed.ok)
     return refuse(
       'export',
@@ -118,7 +124,7 @@ Other hosts: ${others.map((each) => each.name || each.member).join(', ') || 'non
 After the export, no agent of 623671a starts on this host again, and only the plugin of this version works here.`;
 }
 
-async function foundStep(
+async function foundingStep(
   context: CommandContext,
   files: readonly string[],
   gone: readonly string[],
@@ -134,17 +140,17 @@ async function foundStep(
   }
   const division = divide(exports, gone);
   if (!division.ok) return division;
-  const node = await foundFromExports(placesOf(context), division.value, isDry(context));
+  const node = await foundFromExports(nodeDirectories(context), division.value, isDryRun(context));
   if (!node.ok) return node;
-  const answer = { ...division.value, ...node.value, changed: !isDry(context) };
-  if (isDry(context))
-    return printResult(context, answer, (each) => `${divisionText(each)}\n${notYet}`);
+  const answer = { ...division.value, ...node.value, changed: !isDryRun(context) };
+  if (isDryRun(context))
+    return printResult(context, answer, (each) => `${divisionText(each)}\n${dryRunText}`);
   const { firstToken } = await import('../firstToken.ts');
   const { authorityKeyPath } = await import('../../agent/index.ts');
   const token = firstToken(context.config, division.value.pools, Date.now());
   if (!token.ok) return token;
   const { tokenWarnings } = await import('../../identity/token/index.ts');
-  for (const warning of tokenWarnings(token.value).map(inFlags))
+  for (const warning of tokenWarnings(token.value).map(withFlagNames))
     context.io.err(`warning: ${warning}`);
   const authorityKey = authorityKeyPath(context.config.state);
   return printResult(
@@ -159,40 +165,40 @@ ${each.token}`,
 }
 
 function divisionText({ cluster, founders, unclaimed }: Division): string {
-  const listed = (parts: Division['unclaimed']): string =>
+  const prefixesText = (parts: Division['unclaimed']): string =>
     parts.map(({ prefix }) => prefix).join(' ') || 'nothing';
   const lines = founders.map(
-    ({ name, member, prefixes }) => `  ${name || member}: ${listed(prefixes)}`,
+    ({ name, member, prefixes }) => `  ${name || member}: ${prefixesText(prefixes)}`,
   );
   const heir = founders[0]?.name || founders[0]?.member;
-  const held = `No export names ${listed(unclaimed)}. ${heir} allocates from it after the hold-down (--rest, default 24 h).`;
+  const holdDownText = `No export names ${prefixesText(unclaimed)}. ${heir} allocates from it after the hold-down (--rest, default 24 h).`;
   return [
     `Founders of the new cluster ${cluster}:`,
     ...lines,
-    ...(unclaimed.length > 0 ? [held] : []),
+    ...(unclaimed.length > 0 ? [holdDownText] : []),
   ].join('\n');
 }
 
 async function joinStep(context: CommandContext): Promise<Result<unknown>> {
   const { command, io } = context;
-  const waitMs = waitMsOf(command);
+  const waitMs = parseWaitOption(command);
   if (!waitMs.ok) return waitMs;
   const { joinAsFounder } = await import('../../integrations/release623671a/index.ts');
   const { decodeToken } = await import('../../identity/token/index.ts');
-  const node = await untilJoined({
+  const node = await joinWithRetries({
     token: () => readTokenInput(command, io),
     isFile: command.opts<Flags>().tokenFile !== undefined,
     join: async (token) => {
       const read = decodeToken(token);
-      return read.ok ? joinAsFounder(placesOf(context), token, isDry(context)) : read;
+      return read.ok ? joinAsFounder(nodeDirectories(context), token, isDryRun(context)) : read;
     },
-    onFirstRetry: (why) => io.err(`Cannot join yet, retrying: ${inFlags(why)}`),
+    onFirstRetry: (why) => io.err(`Cannot join yet, retrying: ${withFlagNames(why)}`),
     waitMs: waitMs.value,
   });
   if (!node.ok) return node;
-  return printResult(context, { ...node.value, changed: !isDry(context) }, (each) =>
-    isDry(context)
-      ? `${each.name || each.member} is ready to join.\n${notYet}`
+  return printResult(context, { ...node.value, changed: !isDryRun(context) }, (each) =>
+    isDryRun(context)
+      ? `${each.name || each.member} is ready to join.\n${dryRunText}`
       : importedText(each),
   );
 }

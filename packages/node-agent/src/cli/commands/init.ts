@@ -12,12 +12,12 @@ import type { AgentKey } from '../../identity/keys/index.ts';
 import { fileErrorText } from '../../support/fileErrorText.ts';
 import { readInputText } from '../../support/inputFile.ts';
 import { printResult } from '../answer.ts';
-import { passphraseOf, streamedKey, withAuthorityKey } from '../authority.ts';
+import { addAuthorityOptions, getPassphrase, streamedKey } from '../authority.ts';
 import { initOptions, nodeOptions } from '../config/index.ts';
-import { inFlags } from '../inFlags.ts';
-import { crowdWarnings, hostWarnings, strandingNotes } from '../poolWarnings.ts';
-import { startAdvice, surroundingsOf } from '../surroundings.ts';
-import type { Caller, CommandContext, CommandSpec } from './types.ts';
+import { withFlagNames } from '../inFlags.ts';
+import { capacityWarnings, hostWarnings, strandedAddressNotes } from '../poolWarnings.ts';
+import { detectEnvironment, startAdvice } from '../surroundings.ts';
+import type { CallerContext, CommandContext, CommandSpec } from './types.ts';
 
 /** `hedgerow init` creates a cluster and describes it, with a join token as the last line. */
 export const init: CommandSpec = {
@@ -25,7 +25,7 @@ export const init: CommandSpec = {
   help: 'create a cluster on this host',
   options: [...initOptions, ...nodeOptions],
   setUp: (command) => {
-    withAuthorityKey(
+    addAuthorityOptions(
       command.option(
         '--migrating',
         'another allocator still uses the pools: fence them until `migration end`',
@@ -40,9 +40,12 @@ export const init: CommandSpec = {
       context.io.err(
         'warning: "init" ignores HEDGEROW_TOKEN and creates a new cluster. "hedgerow join" uses the token.',
       );
-    const founded = await foundCluster(context, { migrating, readKey: () => keyChoice(context) });
+    const founded = await foundCluster(context, {
+      migrating,
+      readKey: () => readKeyChoice(context),
+    });
     if (!founded.ok) return founded;
-    return printResult(context, founded.value, (made) => madeText(context, made));
+    return printResult(context, founded.value, (cluster) => newClusterText(context, cluster));
   },
 };
 
@@ -63,7 +66,7 @@ interface FoundingOptions {
 
 /** Creates the cluster of `config.newCluster` and its first token. Prints only warnings and notes. */
 export async function foundCluster(
-  context: Caller,
+  context: CallerContext,
   { migrating = false, discardsToken = false, readKey = async () => ok({}) }: FoundingOptions = {},
 ): Promise<Result<Founded & { readonly token: string }>> {
   const { config, command, io } = context;
@@ -76,9 +79,11 @@ export async function foundCluster(
   const { initWithKey } = await import('../../agent/index.ts');
   const { tokenWarnings } = await import('../../identity/token/index.ts');
   const { firstToken } = await import('../firstToken.ts');
-  const { checkBeforeInit, ignoresLive, liveWarnings } = await import('../earlierCluster.ts');
-  const clear = checkBeforeInit(context, pools.value);
-  if (!clear.ok) return clear;
+  const { checkBeforeInit, ignoresLiveAddresses, liveAddressWarnings } = await import(
+    '../earlierCluster.ts'
+  );
+  const precheck = checkBeforeInit(context, pools.value);
+  if (!precheck.ok) return precheck;
   const key = await readKey();
   if (!key.ok) return key;
   const { signer, ...keyFile } = key.value;
@@ -100,23 +105,23 @@ export async function foundCluster(
   const warnings = [
     ...poolWarnings(pools.value),
     ...pools.value.flatMap(rangeWarnings),
-    ...crowdWarnings(pools.value, members),
+    ...capacityWarnings(pools.value, members),
     ...(await hostWarnings(pools.value, migrating)),
-    ...(migrating || ignoresLive(command) ? [] : await liveWarnings(pools.value)),
-    ...tokenWarnings(token.value).map(inFlags),
+    ...(migrating || ignoresLiveAddresses(command) ? [] : await liveAddressWarnings(pools.value)),
+    ...tokenWarnings(token.value).map(withFlagNames),
   ];
   for (const warning of warnings) io.err(`warning: ${warning}`);
-  for (const note of strandingNotes(pools.value)) io.err(`note: ${note}`);
+  for (const note of strandedAddressNotes(pools.value)) io.err(`note: ${note}`);
   return ok({ ...initialized.value, token: token.value });
 }
 
-async function keyChoice(context: CommandContext): Promise<Result<KeyChoice>> {
+async function readKeyChoice(context: CommandContext): Promise<Result<KeyChoice>> {
   const { authorityKey } = context.command.opts<{ authorityKey?: string }>();
   if (authorityKey === undefined) return ok({});
-  const streamed = await streamedKey(context);
-  if (streamed?.ok === false) return streamed;
-  if (streamed) return ok({ authorityKey, signer: streamed.value });
-  const passphrase = await passphraseOf(context, authorityKey);
+  const keyFromStream = await streamedKey(context);
+  if (keyFromStream?.ok === false) return keyFromStream;
+  if (keyFromStream) return ok({ authorityKey, signer: keyFromStream.value });
+  const passphrase = await getPassphrase(context, authorityKey);
   if (!passphrase.ok) return passphrase;
   if (passphrase.value === undefined) return ok({ authorityKey });
   return ok({ authorityKey, passphrase: passphrase.value });
@@ -131,11 +136,11 @@ export function ignoreLiveOption(command: Command): void {
 }
 
 /** Describes the new cluster. The join token is the last line, so that a script can find it. */
-function madeText(
+function newClusterText(
   { config, command, io }: CommandContext,
   { member, network, authorityKey, token }: Founded & { readonly token: string },
 ): string {
-  const { start, routes } = startAdvice(command, surroundingsOf(io.env));
+  const { start, routes } = startAdvice(command, detectEnvironment(io.env));
   return `Created a new cluster. This is its first host.
   member   ${member}
   cluster  ${network}
@@ -171,12 +176,12 @@ function readFounders(file: string | undefined): Result<readonly Founder[]> {
     if (Array.isArray(founders)) return ok(founders as readonly Founder[]);
     return refuse('founders', `${file} must be a list of {member, prefixes: [{pool, prefix}]}.`);
   } catch (error) {
-    return refuse('founders', `Cannot read the founders in ${file}: ${whyUnread(error)}.`);
+    return refuse('founders', `Cannot read the founders in ${file}: ${readErrorText(error)}.`);
   }
 }
 
 /** Describes a failure to read the file, or to parse it as YAML. */
-function whyUnread(error: unknown): string {
+function readErrorText(error: unknown): string {
   return error instanceof YAMLParseError
     ? `it is not YAML: ${error.message}`
     : fileErrorText(error);

@@ -10,9 +10,14 @@ import { removeDurably } from '../../support/disk.ts';
 import { fileErrorText } from '../../support/fileErrorText.ts';
 import { readInputText } from '../../support/inputFile.ts';
 import { printResult } from '../answer.ts';
-import { agreedNetwork, networksNeeding, placeStandard, pluginsOf } from '../cniPlugins.ts';
-import { checkDirectory, placeFile } from '../placeFile.ts';
-import { isContained, surroundingsOf } from '../surroundings.ts';
+import {
+  installStandardPlugins,
+  limitCniVersions,
+  networksNeeding,
+  pluginsOf,
+} from '../cniPlugins.ts';
+import { checkDirectory, installFile } from '../placeFile.ts';
+import { detectEnvironment, isInContainer } from '../surroundings.ts';
 import type { CommandContext, CommandSpec } from './types.ts';
 
 /** Each program's installed name, with its paths relative to this bundle: in a checkout, and in the packages. */
@@ -32,8 +37,8 @@ interface Flags {
 }
 
 /** A file to install. */
-interface Place {
-  readonly to: string;
+interface InstallTarget {
+  readonly targetPath: string;
   /** The program to install. Undefined for a network file, which is installed after the programs that it names. */
   readonly program?: keyof typeof programs;
   read(): Result<Uint8Array>;
@@ -46,7 +51,7 @@ const install: CommandSpec = {
   usage: 'install',
   help: 'install the CNI plugin, the Podman driver and a network configuration for a container runtime',
   setUp: (command) => {
-    flags(command, 'network configuration to install; see docs/how-to/cni-runtimes.md');
+    addInstallOptions(command, 'network configuration to install; see docs/how-to/cni-runtimes.md');
     command.option(
       '--standard',
       'also install the bundled standard CNI plugins that --bin-dir lacks',
@@ -61,31 +66,38 @@ const install: CommandSpec = {
     );
   },
   async run(context) {
-    const places = placesOf(context, true);
-    if (!places.ok) return places;
+    const targets = installTargets(context, true);
+    if (!targets.ok) return targets;
     const { binDir = '', conf, fitMtu } = context.command.opts<Flags>();
     if (fitMtu && conf === undefined)
       return refuse('usage', '--fit-mtu has an effect only with --conf. Pass both or neither.');
-    const contents = new Map<Place, Uint8Array>();
-    for (const place of places.value) {
-      const checked = checkDirectory(dirname(place.to));
-      const found = checked.ok ? place.read() : checked;
+    const contents = new Map<InstallTarget, Uint8Array>();
+    for (const target of targets.value) {
+      const checked = checkDirectory(dirname(target.targetPath));
+      const found = checked.ok ? target.read() : checked;
       if (!found.ok) return found;
-      contents.set(place, place.program ? found.value : await fitted(context, found.value));
+      contents.set(
+        target,
+        target.program ? found.value : await withFittedMtu(context, found.value),
+      );
     }
     const files: string[] = [];
-    const others = installStandard(context, contents);
-    if (!others.ok) return others;
-    for (const [{ to, program }, content] of contents) {
+    const standardPlugins = installStandard(context, contents);
+    if (!standardPlugins.ok) return standardPlugins;
+    for (const [{ targetPath, program }, content] of contents) {
       const isNetwork = program === undefined;
-      const network = isNetwork ? agreedNetwork(content, resolve(binDir)) : undefined;
+      const network = isNetwork ? limitCniVersions(content, resolve(binDir)) : undefined;
       for (const warning of network?.warnings ?? []) context.io.err(`warning: ${warning}`);
-      if (program !== undefined && isScript(content)) context.io.err(needsCheckout(to));
-      const placed = placeFile(to, network?.contents ?? content, isNetwork ? 0o644 : 0o755);
+      if (program !== undefined && isScript(content)) context.io.err(scriptWarning(targetPath));
+      const placed = installFile(
+        targetPath,
+        network?.contents ?? content,
+        isNetwork ? 0o644 : 0o755,
+      );
       if (!placed.ok) return placed;
-      files.push(to);
+      files.push(targetPath);
     }
-    return printFiles(context, 'installed', [...others.value, ...files]);
+    return printFiles(context, 'installed', [...standardPlugins.value, ...files]);
   },
 };
 
@@ -96,37 +108,41 @@ const install: CommandSpec = {
 const uninstall: CommandSpec = {
   usage: 'uninstall',
   help: 'remove the files that `install` wrote; running containers keep their addresses',
-  setUp: (command) => flags(command, 'network configuration to remove; its file name is enough'),
+  setUp: (command) =>
+    addInstallOptions(command, 'network configuration to remove; its file name is enough'),
   async run(context) {
-    const places = placesOf(context, false);
-    if (!places.ok) return places;
+    const targets = installTargets(context, false);
+    if (!targets.ok) return targets;
     const { confDir } = context.command.opts<Flags>();
-    const network = places.value.find(({ program }) => program === undefined);
+    const network = targets.value.find(({ program }) => program === undefined);
     const removed: string[] = [];
-    for (const { to, program } of places.value.filter(({ to }) => existsSync(to)).reverse()) {
-      const needing = program === undefined ? [] : networksNeeding(program, confDir, network?.to);
-      if (needing.length > 0) {
+    for (const { targetPath, program } of targets.value
+      .filter(({ targetPath }) => existsSync(targetPath))
+      .reverse()) {
+      const dependentNetworks =
+        program === undefined ? [] : networksNeeding(program, confDir, network?.targetPath);
+      if (dependentNetworks.length > 0) {
         context.io.err(
-          `kept ${to}: ${needing.join(', ')} ${needing.length > 1 ? 'need' : 'needs'} it`,
+          `kept ${targetPath}: ${dependentNetworks.join(', ')} ${dependentNetworks.length > 1 ? 'need' : 'needs'} it`,
         );
         continue;
       }
       try {
-        removeDurably(to);
+        removeDurably(targetPath);
       } catch (error) {
         return refuse(
           'install',
-          `Cannot remove ${to}: ${fileErrorText(error)}. Fix this and run the command again.`,
+          `Cannot remove ${targetPath}: ${fileErrorText(error)}. Fix this and run the command again.`,
         );
       }
-      removed.push(to);
+      removed.push(targetPath);
     }
     return printFiles(context, 'removed', removed);
   },
 };
 
 /** With `--fit-mtu`, returns the network file with the tunnel's MTU. */
-async function fitted(
+async function withFittedMtu(
   { command, config, io }: CommandContext,
   network: Uint8Array,
 ): Promise<Uint8Array> {
@@ -138,7 +154,7 @@ async function fitted(
 /** With `--standard`, installs the bundled standard CNI plugins. Returns the paths that it wrote. */
 function installStandard(
   { command, io }: CommandContext,
-  contents: ReadonlyMap<Place, Uint8Array>,
+  contents: ReadonlyMap<InstallTarget, Uint8Array>,
 ): Result<readonly string[]> {
   const { binDir = '', standard = false, hostRoot } = command.opts<Flags>();
   if (!standard) {
@@ -146,10 +162,10 @@ function installStandard(
       ? ok([])
       : refuse('usage', '--host-root has an effect only with --standard. Pass both or neither.');
   }
-  const placed = placeStandard(builtAt('hedgerow-ipam') ?? '', {
+  const placed = installStandardPlugins(bundledProgramPath('hedgerow-ipam') ?? '', {
     binDir: resolve(binDir),
-    root: hostRoot ?? (isContained(surroundingsOf(io.env)) ? undefined : '/'),
-    needed: [...contents].flatMap(([{ program }, file]) => (program ? [] : pluginsOf(file))),
+    root: hostRoot ?? (isInContainer(detectEnvironment(io.env)) ? undefined : '/'),
+    neededPlugins: [...contents].flatMap(([{ program }, file]) => (program ? [] : pluginsOf(file))),
   });
   if (!placed.ok) return placed;
   for (const warning of placed.value.warnings) io.err(`warning: ${warning}`);
@@ -161,14 +177,14 @@ function isScript(content: Uint8Array): boolean {
   return content[0] === 0x23 && content[1] === 0x21;
 }
 
-function needsCheckout(to: string): string {
+function scriptWarning(targetPath: string): string {
   return (
-    `warning: ${to} is a slow Node script that depends on its build directory. It stops working if that directory is moved or removed. ` +
+    `warning: ${targetPath} is a slow Node script that depends on its build directory. It stops working if that directory is moved or removed. ` +
     'Rebuild with a C compiler (apt-get install gcc libc6-dev make xz-utils), then install again.'
   );
 }
 
-function flags(command: Command, conf: string): void {
+function addInstallOptions(command: Command, confHelp: string): void {
   command
     .option(
       '--bin-dir <dir>',
@@ -179,11 +195,14 @@ function flags(command: Command, conf: string): void {
       '--conf-dir <dir>',
       'network configuration directory of the runtime, such as /etc/cni/net.d',
     )
-    .option('--conf <file>', conf);
+    .option('--conf <file>', confHelp);
 }
 
 /** The files that the flags name, in the order of installation. With `needsPlugin`, `--bin-dir` is required. */
-function placesOf({ command }: CommandContext, needsPlugin: boolean): Result<readonly Place[]> {
+function installTargets(
+  { command }: CommandContext,
+  needsPlugin: boolean,
+): Result<readonly InstallTarget[]> {
   const { binDir, netavarkDir, confDir, conf } = command.opts<Flags>();
   const lacksPlugin = binDir === undefined && (needsPlugin || conf === undefined);
   if (lacksPlugin || (confDir === undefined) !== (conf === undefined)) {
@@ -192,38 +211,38 @@ function placesOf({ command }: CommandContext, needsPlugin: boolean): Result<rea
       'Pass --bin-dir, such as /opt/cni/bin. For a network, pass both --conf-dir, such as /etc/cni/net.d, and --conf.',
     );
   }
-  const places: Place[] = [];
-  if (binDir !== undefined) places.push(placeOf('hedgerow-ipam', binDir));
-  if (netavarkDir !== undefined) places.push(placeOf('hedgerow', netavarkDir));
+  const targets: InstallTarget[] = [];
+  if (binDir !== undefined) targets.push(programTarget('hedgerow-ipam', binDir));
+  if (netavarkDir !== undefined) targets.push(programTarget('hedgerow', netavarkDir));
   if (confDir !== undefined && conf !== undefined) {
-    const to = join(resolve(confDir), basename(conf));
-    places.push({ to, read: () => readConf(conf) });
+    const targetPath = join(resolve(confDir), basename(conf));
+    targets.push({ targetPath, read: () => readConf(conf) });
   }
-  return ok(places);
+  return ok(targets);
 }
 
-function placeOf(program: keyof typeof programs, folder: string): Place {
-  return { to: join(resolve(folder), program), program, read: () => readProgram(program) };
+function programTarget(program: keyof typeof programs, folder: string): InstallTarget {
+  return { targetPath: join(resolve(folder), program), program, read: () => readProgram(program) };
 }
 
 /** Returns the path of a program that is shipped with the `hedgerow` command, or undefined if it is missing. */
-export function builtAt(name: keyof typeof programs): string | undefined {
-  const beside = programs[name].map((path) => fileURLToPath(new URL(path, import.meta.url)));
-  return beside.find((path) => existsSync(path));
+export function bundledProgramPath(name: keyof typeof programs): string | undefined {
+  const candidates = programs[name].map((path) => fileURLToPath(new URL(path, import.meta.url)));
+  return candidates.find((path) => existsSync(path));
 }
 
 function readProgram(name: keyof typeof programs): Result<Uint8Array> {
-  const built = builtAt(name);
-  if (built !== undefined) {
-    const content = readFileSync(built);
+  const programPath = bundledProgramPath(name);
+  if (programPath !== undefined) {
+    const content = readFileSync(programPath);
     // Install a wrapper instead of a copy, because the script finds Node and its bundle relative to its own path.
-    const forward = `#!/bin/sh\nexec '${built.replaceAll("'", "'\\''")}' "$@"\n`;
-    return ok(isScript(content) ? Buffer.from(forward) : content);
+    const wrapperScript = `#!/bin/sh\nexec '${programPath.replaceAll("'", "'\\''")}' "$@"\n`;
+    return ok(isScript(content) ? Buffer.from(wrapperScript) : content);
   }
-  const which = name === 'hedgerow' ? 'Podman driver' : name;
+  const label = name === 'hedgerow' ? 'Podman driver' : name;
   return refuse(
     'install',
-    `There is no ${which} beside this program: @hedgerow/node-agent does not include it. Install the npm package "hedgerow" or a system package (see docs/how-to/install.md).`,
+    `There is no ${label} beside this program: @hedgerow/node-agent does not include it. Install the npm package "hedgerow" or a system package (see docs/how-to/install.md).`,
   );
 }
 
@@ -250,13 +269,13 @@ function readConf(path: string): Result<Uint8Array> {
 
 function printFiles(
   context: CommandContext,
-  what: string,
+  verb: string,
   files: readonly string[],
 ): Result<unknown> {
-  return printResult(context, { [what]: files }, () =>
+  return printResult(context, { [verb]: files }, () =>
     files.length === 0
-      ? `no files were ${what}`
-      : files.map((file) => `${what} ${file}`).join('\n'),
+      ? `no files were ${verb}`
+      : files.map((file) => `${verb} ${file}`).join('\n'),
   );
 }
 

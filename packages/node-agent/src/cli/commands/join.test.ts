@@ -7,7 +7,7 @@ import { refuse } from '@hedgerow/core';
 import { expect, onTestFinished, test } from 'vitest';
 import { envIn, runCommand } from '../testCli.ts';
 import { joinIfNeeded } from './join.ts';
-import type { Caller } from './types.ts';
+import type { CallerContext } from './types.ts';
 
 test('a failed join of "up" names the unreachable host by its address, and suggests no command', async () => {
   const base = mkdtempSync(join(tmpdir(), 'hg-join-'));
@@ -20,7 +20,9 @@ test('a failed join of "up" names the unreachable host by its address, and sugge
   const { out } = await runCommand(init.split(' '), envIn(base));
   await once(server.close(), 'close');
 
-  const caller = { config: { state: join(base, 'new'), run: join(base, 'new-run') } } as Caller;
+  const caller = {
+    config: { state: join(base, 'new'), run: join(base, 'new-run') },
+  } as CallerContext;
   expect(await joinIfNeeded(caller, out.split('\n').at(-1) ?? '', 0)).toEqual(
     refuse(
       'refused',

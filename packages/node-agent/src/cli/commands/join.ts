@@ -10,12 +10,18 @@ import type { DamagedState } from '../../store/index.ts';
 import { listed } from '../../support/text.ts';
 import { printResult } from '../answer.ts';
 import { nodeOptions } from '../config/index.ts';
-import { inFlags } from '../inFlags.ts';
-import { readTokenInput, tokenOptions, untilJoined, waitMsOf, waitOption } from '../joining.ts';
-import { reconnectWith } from '../reconnect.ts';
-import { startAdvice, surroundingsOf } from '../surroundings.ts';
+import { withFlagNames } from '../inFlags.ts';
+import {
+  joinWithRetries,
+  parseWaitOption,
+  readTokenInput,
+  tokenOptions,
+  waitOption,
+} from '../joining.ts';
+import { reconnectWithToken } from '../reconnect.ts';
+import { detectEnvironment, startAdvice } from '../surroundings.ts';
 import { ignoreLiveOption } from './init.ts';
-import type { Caller, CommandContext, CommandSpec } from './types.ts';
+import type { CallerContext, CommandContext, CommandSpec } from './types.ts';
 
 interface Flags {
   readonly ifNeeded?: boolean;
@@ -40,11 +46,11 @@ export const join: CommandSpec = {
   async run(context) {
     const { command, io } = context;
     const { ifNeeded = false, tokenFile } = command.opts<Flags>();
-    const waitMs = waitMsOf(command);
+    const waitMs = parseWaitOption(command);
     if (!waitMs.ok) return waitMs;
-    const known = ifNeeded ? await memberHere(context) : ok(undefined);
-    if (!known.ok) return known;
-    if (known.value !== undefined) return printAlreadyMember(context, known.value);
+    const existing = ifNeeded ? await localMembership(context) : ok(undefined);
+    if (!existing.ok) return existing;
+    if (existing.value !== undefined) return printAlreadyMember(context, existing.value);
     const membership = await requestAdmission(context, {
       token: () => readTokenInput(command, io),
       isFile: tokenFile !== undefined,
@@ -57,13 +63,13 @@ export const join: CommandSpec = {
 
 /** Joins, unless this node is a member of the token's cluster. Retries for `waitMs`, and prints only why it retries. */
 export async function joinIfNeeded(
-  context: Caller,
+  context: CallerContext,
   token: string,
   waitMs: number,
 ): Promise<Result<Born>> {
-  const known = await memberHere(context);
-  if (!known.ok) return known;
-  if (known.value === undefined)
+  const existing = await localMembership(context);
+  if (!existing.ok) return existing;
+  if (existing.value === undefined)
     return requestAdmission(context, {
       token: async () => ok(token),
       isFile: false,
@@ -71,11 +77,11 @@ export async function joinIfNeeded(
       isBrief: true,
       waitMs,
     });
-  const other = await useAsMember(context, known.value.network, ok(token));
-  return other ?? ok(known.value);
+  const clusterMismatch = await reconnectIfSameCluster(context, existing.value.network, ok(token));
+  return clusterMismatch ?? ok(existing.value);
 }
 
-interface Admission {
+interface AdmissionOptions {
   token(): Promise<Result<string>>;
   readonly isFile: boolean;
   /** If true, the join may replace the state of a member that has left. */
@@ -86,28 +92,28 @@ interface Admission {
 }
 
 async function requestAdmission(
-  context: Caller,
-  { ifNeeded, isBrief, ...attempts }: Admission,
+  context: CallerContext,
+  { ifNeeded, isBrief, ...attempts }: AdmissionOptions,
 ): Promise<Result<Born>> {
   const { config, io } = context;
   const { joinAsNewMember, joinCluster } = await import('../../agent/index.ts');
   const { checkBeforeJoin } = await import('../earlierCluster.ts');
-  const joins = ifNeeded ? joinAsNewMember : joinCluster;
-  return untilJoined({
+  const performJoin = ifNeeded ? joinAsNewMember : joinCluster;
+  return joinWithRetries({
     ...attempts,
     join: async (token) => {
-      const clear = checkBeforeJoin(context, token);
-      if (!clear.ok) return clear;
-      const joined = await joins({ stateDir: config.state, token });
+      const precheck = checkBeforeJoin(context, token);
+      if (!precheck.ok) return precheck;
+      const joined = await performJoin({ stateDir: config.state, token });
       return isBrief && !joined.ok ? briefRefusal(joined.error, token) : joined;
     },
-    ...(ifNeeded ? { known: () => memberHere(context) } : {}),
-    onFirstRetry: (why) => io.err(`Cannot join yet, retrying: ${inFlags(why)}`),
+    ...(ifNeeded ? { known: () => localMembership(context) } : {}),
+    onFirstRetry: (why) => io.err(`Cannot join yet, retrying: ${withFlagNames(why)}`),
   });
 }
 
 /** The likely reason for each way in which the token's host can be missing. */
-const missingHost: Readonly<Record<string, string>> = {
+const unreachableHints: Readonly<Record<string, string>> = {
   'no-answer': 'It may be off or overloaded, or a firewall may drop that TCP port.',
   unreachable: 'It may be off, or this host may have no route to it.',
   refused: 'Hedgerow may be stopped there, or a firewall may reject that TCP port.',
@@ -117,19 +123,19 @@ const missingHost: Readonly<Record<string, string>> = {
 /** Rewords a failed connection with plain addresses. Other refusals are unchanged. */
 async function briefRefusal(error: Refusal, token: string): Promise<Result<never>> {
   const { decodeToken } = await import('../../identity/token/index.ts');
-  const read = decodeToken(token);
-  const reason = missingHost[error.code];
-  if (!read.ok || reason === undefined) return { ok: false, error };
-  const places = read.value.dial.map((multiaddr) => {
+  const decoded = decodeToken(token);
+  const reason = unreachableHints[error.code];
+  if (!decoded.ok || reason === undefined) return { ok: false, error };
+  const endpoints = decoded.value.dial.map((multiaddr) => {
     const [, , host, , port] = multiaddr.split('/');
     return `${host} port ${port}`;
   });
-  return refuse(error.code, `No connection to the token's host (${listed(places)}). ${reason}`);
+  return refuse(error.code, `No connection to the token's host (${listed(endpoints)}). ${reason}`);
 }
 
 /** Prints that this node is now a member, and how to start its agent. */
 function printJoined(context: CommandContext, membership: Born): Result<unknown> {
-  const { start, routes } = startAdvice(context.command, surroundingsOf(context.io.env));
+  const { start, routes } = startAdvice(context.command, detectEnvironment(context.io.env));
   return printResult(
     context,
     membership,
@@ -147,19 +153,21 @@ Start it:  ${start}
  * This node's membership, according to its agent or, if that is stopped, its state directory. A member that has left
  * counts as none, so that `join` can replace it.
  */
-export async function memberHere({ config }: Caller): Promise<Result<Born | undefined>> {
+export async function localMembership({
+  config,
+}: CallerContext): Promise<Result<Born | undefined>> {
   const status = await callAgent(config.run, 'GET /v1/status');
   if (status.ok) {
     const isRevoked = status.value.alarms.some(({ code }) => code === 'revoked');
     return isRevoked ? refuse('revoked', revokedText) : status;
   }
   const { findStoredMember } = await import('../../agent/index.ts');
-  const there = findStoredMember({
+  const stored = findStoredMember({
     stateDir: config.state,
     runDir: config.run,
     replaceableEnds: ['left'],
   });
-  return there.ok && there.value?.end === 'revoked' ? refuse('revoked', revokedText) : there;
+  return stored.ok && stored.value?.end === 'revoked' ? refuse('revoked', revokedText) : stored;
 }
 
 /** The refusal message for a revoked node that tries to join again. */
@@ -168,13 +176,16 @@ const revokedText: string =
   'and run "hedgerow join" with a new token. Nothing was changed.';
 
 /** Reports that this node is already a member. Refuses if the token is readable and belongs to another cluster. */
-async function printAlreadyMember(context: CommandContext, known: Born): Promise<Result<unknown>> {
+async function printAlreadyMember(
+  context: CommandContext,
+  existing: Born,
+): Promise<Result<unknown>> {
   const { command, io } = context;
-  const { member, network } = known;
+  const { member, network } = existing;
   const token = await readTokenInput(command, io);
   if (!token.ok && token.error.code === 'usage') return token;
-  const other = await useAsMember(context, network, token);
-  if (other !== undefined) return other;
+  const clusterMismatch = await reconnectIfSameCluster(context, network, token);
+  if (clusterMismatch !== undefined) return clusterMismatch;
   return printResult(
     context,
     { member, network },
@@ -183,17 +194,17 @@ async function printAlreadyMember(context: CommandContext, known: Born): Promise
 }
 
 /** Has this member dial the addresses in a readable token. Returns a refusal if the token is of another cluster. */
-async function useAsMember(
-  { config, io }: Caller,
+async function reconnectIfSameCluster(
+  { config, io }: CallerContext,
   network: NetworkId,
   token: Result<string>,
 ): Promise<ReturnType<typeof refuse> | undefined> {
   const { decodeToken } = await import('../../identity/token/index.ts');
   if (!token.ok) return undefined;
-  const read = decodeToken(token.value);
-  if (!read.ok) return undefined;
-  if (read.value.invitation.network === network) {
-    await reconnectWith({ config, io }, token.value);
+  const decoded = decodeToken(token.value);
+  if (!decoded.ok) return undefined;
+  if (decoded.value.invitation.network === network) {
+    await reconnectWithToken({ config, io }, token.value);
     return undefined;
   }
   return refuse(
@@ -218,7 +229,7 @@ export const rejoin: CommandSpec = {
   },
   async run(context) {
     const { config, command, io } = context;
-    const waitMs = waitMsOf(command);
+    const waitMs = parseWaitOption(command);
     if (!waitMs.ok) return waitMs;
     const { wait, tokenFile } = command.opts<Flags>();
     const token = await readTokenInput(command, io);
@@ -227,33 +238,33 @@ export const rejoin: CommandSpec = {
     const status = await callAgent(config.run, 'GET /v1/status');
     if (status.ok) {
       if (status.value.state === 'leaving') return refusal('leaving', 'rejoin', {});
-      const other = await useAsMember(context, status.value.network, token);
-      return other ?? reportRunningMember(context, status.value);
+      const clusterMismatch = await reconnectIfSameCluster(context, status.value.network, token);
+      return clusterMismatch ?? reportRunningMember(context, status.value);
     }
     const { joinAsNewMember, findStoredMember } = await import('../../agent/index.ts');
     const { state: stateDir, run: runDir } = config;
-    const there = findStoredMember({
+    const stored = findStoredMember({
       stateDir,
       runDir,
       replaceableEnds: ['left', 'forgotten', 'damaged'],
     });
-    if (!there.ok) return there;
-    if (there.value?.end === 'revoked') return refuse('revoked', revokedText);
-    if (there.value !== undefined) {
-      const other = await useAsMember(context, there.value.network, token);
-      return other ?? printStillMember(context, there.value);
+    if (!stored.ok) return stored;
+    if (stored.value?.end === 'revoked') return refuse('revoked', revokedText);
+    if (stored.value !== undefined) {
+      const clusterMismatch = await reconnectIfSameCluster(context, stored.value.network, token);
+      return clusterMismatch ?? printStillMember(context, stored.value);
     }
     const { damagedState } = await import('../../store/index.ts');
     const damaged = damagedState(stateDir);
     const { checkBeforeJoin } = await import('../earlierCluster.ts');
-    const membership = await untilJoined({
+    const membership = await joinWithRetries({
       token: async () => (tokenFile === undefined ? token : readTokenInput(command, io)),
       isFile: tokenFile !== undefined,
       join: async (text) => {
-        const clear = checkBeforeJoin(context, text);
-        return clear.ok ? joinAsNewMember({ stateDir, token: text }) : clear;
+        const precheck = checkBeforeJoin(context, text);
+        return precheck.ok ? joinAsNewMember({ stateDir, token: text }) : precheck;
       },
-      onFirstRetry: (why) => io.err(`Cannot join yet, retrying for ${wait}: ${inFlags(why)}`),
+      onFirstRetry: (why) => io.err(`Cannot join yet, retrying for ${wait}: ${withFlagNames(why)}`),
       waitMs: waitMs.value,
     });
     if (!membership.ok) return membership;
@@ -268,9 +279,13 @@ function damagedText({ member, folder }: DamagedState): string {
   return `the damaged state is kept in ${folder}. The old member owns its address space until you run "hedgerow forget ${member}" on an operator host.`;
 }
 
-/** Refuses a malformed token before any state is moved. With `mayCome`, a missing token file is accepted for now. */
-async function checkToken(token: Result<string>, mayCome: boolean): Promise<Result<unknown>> {
-  if (!token.ok) return mayCome && token.error.code === 'token-file' ? ok(undefined) : token;
+/** Refuses a malformed token before any state is moved. With `allowMissingFile`, a missing token file is accepted for now. */
+async function checkToken(
+  token: Result<string>,
+  allowMissingFile: boolean,
+): Promise<Result<unknown>> {
+  if (!token.ok)
+    return allowMissingFile && token.error.code === 'token-file' ? ok(undefined) : token;
   const { decodeToken } = await import('../../identity/token/index.ts');
   return decodeToken(token.value);
 }
@@ -280,12 +295,12 @@ function reportRunningMember(
   context: CommandContext,
   { member, network, alarms }: Status,
 ): Result<unknown> {
-  const end = alarms.find(({ code }) => code === 'forgotten' || code === 'revoked');
-  if (end?.code === 'revoked') return refuse('revoked', revokedText);
+  const removalAlarm = alarms.find(({ code }) => code === 'forgotten' || code === 'revoked');
+  if (removalAlarm?.code === 'revoked') return refuse('revoked', revokedText);
   if (alarms.some(({ code }) => code === 'rolled-back'))
     return refusal('rolled-back', 'rejoin', { member });
-  if (end === undefined) return printStillMember(context, { member, network });
-  return refusal('agent-runs', 'rejoin', { detail: end.message });
+  if (removalAlarm === undefined) return printStillMember(context, { member, network });
+  return refusal('agent-runs', 'rejoin', { detail: removalAlarm.message });
 }
 
 function printStillMember(context: CommandContext, { member, network }: Born): Result<unknown> {

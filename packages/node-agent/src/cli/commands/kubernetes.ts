@@ -6,8 +6,12 @@ import { initOptions, nodeOptions, parseDuration } from '../config/index.ts';
 import { ignoreLiveOption } from './init.ts';
 import { ensureCluster } from './kubernetes/founding.ts';
 import { renewedToken } from './kubernetes/renewal.ts';
-import { checkKeyOffline, storeToken, withKey } from './kubernetes/secrets.ts';
-import { type Setting, secretOptions, settingOf } from './kubernetes/setting.ts';
+import { checkKeyOffline, storeToken, withAuthorityKeyFile } from './kubernetes/secrets.ts';
+import {
+  type KubernetesSettings,
+  readKubernetesSettings,
+  secretOptions,
+} from './kubernetes/setting.ts';
 import type { CommandContext, CommandSpec } from './types.ts';
 
 const group = 'kubernetes';
@@ -53,15 +57,15 @@ const kubernetesManage: CommandSpec = {
         `--forget-deleted-after (Helm: controller.after) takes a duration of at least 1s, such as 12h, not "${after}".`,
       );
     }
-    const setting = settingOf(context);
-    if (!setting.ok) return setting;
-    const [{ manage }, { createLog }] = await Promise.all([
+    const settings = readKubernetesSettings(context);
+    if (!settings.ok) return settings;
+    const [{ runManager }, { createLog }] = await Promise.all([
       import('./kubernetes/manager.ts'),
       import('../createLog.ts'),
     ]);
-    return manage(
+    return runManager(
       {
-        ...setting.value,
+        ...settings.value,
         context,
         log: createLog(context.config.logLevel),
         nodeName: context.io.env['NODE_NAME'],
@@ -84,11 +88,11 @@ const kubernetesInit: CommandSpec = {
     ignoreLiveOption(command);
   },
   async run(context) {
-    const setting = settingOf(context);
-    if (!setting.ok) return setting;
-    const cluster = await ensureCluster(context, setting.value);
+    const settings = readKubernetesSettings(context);
+    if (!settings.ok) return settings;
+    const cluster = await ensureCluster(context, settings.value);
     if (!cluster.ok) return cluster;
-    if (cluster.value === undefined) return renew(context, setting.value);
+    if (cluster.value === undefined) return renew(context, settings.value);
     return printResult(context, cluster.value, ({ network, isFirst }) =>
       isFirst
         ? `Created a new cluster, with this node as its first member: ${network}`
@@ -104,22 +108,25 @@ const kubernetesRenew: CommandSpec = {
   help: 'store a new join token in the Secret, and make every member an operator; runs in a pod',
   setUp: secretOptions,
   async run(context) {
-    const setting = settingOf(context);
-    return setting.ok ? renew(context, setting.value) : setting;
+    const settings = readKubernetesSettings(context);
+    return settings.ok ? renew(context, settings.value) : settings;
   },
 };
 
-async function renew(context: CommandContext, setting: Setting): Promise<Result<unknown>> {
-  const { client, joinSecret, authoritySecret, ttlMs } = setting;
+async function renew(
+  context: CommandContext,
+  settings: KubernetesSettings,
+): Promise<Result<unknown>> {
+  const { client, joinSecret, authoritySecret, ttlMs } = settings;
   const secret = await readSecret(client, joinSecret);
   if (!secret.ok) return secret;
-  const token = await withKey(client, authoritySecret, async (authorityKey) => {
-    const offline = authorityKey === undefined ? await checkKeyOffline(setting) : undefined;
+  const token = await withAuthorityKeyFile(client, authoritySecret, async (authorityKey) => {
+    const offline = authorityKey === undefined ? await checkKeyOffline(settings) : undefined;
     if (offline?.ok === false) context.io.err(`warning: ${offline.error.message}`);
     return renewedToken(context, { ttlMs, authorityKey });
   });
   if (!token.ok) return token;
-  const written = await storeToken(setting, context, secret.value, token.value);
+  const written = await storeToken(settings, context, secret.value, token.value);
   if (!written.ok) return written;
   return printResult(
     context,

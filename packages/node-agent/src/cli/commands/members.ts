@@ -7,11 +7,11 @@ import type { KeyChangeReport, MemberReport, RevocationPlan } from '../../contra
 import type { PeerStatus } from '../../contract/status.ts';
 import { nameOrId, shortId } from '../../support/text.ts';
 import { confirm, printResult } from '../answer.ts';
-import { show } from '../ask.ts';
-import { countingAuthority, publish, withAuthorityKey } from '../authority.ts';
+import { printAnswer } from '../ask.ts';
+import { addAuthorityOptions, loadCurrentAuthority, publish } from '../authority.ts';
 import { readTokenInput, tokenOptions } from '../joining.ts';
-import { advise } from '../membershipAdvice.ts';
-import { titled } from '../text/terminal.ts';
+import { printMembershipNotice } from '../membershipAdvice.ts';
+import { tableWithHeader } from '../text/terminal.ts';
 import type { CommandSpec } from './types.ts';
 
 /** `hedgerow member ls` */
@@ -21,10 +21,12 @@ const memberLs: CommandSpec = {
   help: 'list all hosts with their roles and sponsors',
   async run(context) {
     const status = await callAgent(context.config.run, 'GET /v1/status');
-    const shown = await show(context, callAgent(context.config.run, 'GET /v1/members'), (members) =>
-      membersText(members, status.ok ? status.value.peers : []),
+    const shown = await printAnswer(
+      context,
+      callAgent(context.config.run, 'GET /v1/members'),
+      (members) => membersText(members, status.ok ? status.value.peers : []),
     );
-    if (shown.ok) await advise(context, 'one-operator');
+    if (shown.ok) await printMembershipNotice(context, 'one-operator');
     return shown;
   },
 };
@@ -36,19 +38,19 @@ const memberRevoke: CommandSpec = {
   help: 'permanently bar a host (name, id or id prefix) from the cluster',
   setUp: (command) => {
     command.option('--yes', 'do not ask for confirmation');
-    withAuthorityKey(command);
+    addAuthorityOptions(command);
   },
   async run(context) {
     const { config, command, io } = context;
-    const signer = await countingAuthority(context);
+    const signer = await loadCurrentAuthority(context);
     if (!signer.ok) return signer;
     const query = { member: command.args[0] ?? '' };
     const plan = await callAgent(config.run, 'GET /v1/members/revocation', query);
     if (!plan.ok) return plan;
     io.err(revocationPlanText(plan.value));
     const { yes = false } = command.opts<{ yes?: boolean }>();
-    const meant = yes ? ok(undefined) : await confirm(io, nameOrId(plan.value));
-    if (!meant.ok) return meant;
+    const confirmation = yes ? ok(undefined) : await confirm(io, nameOrId(plan.value));
+    if (!confirmation.ok) return confirmation;
     const { signAdmission, signRevocation } = await import('@hedgerow/core/entries');
     const { admissions, revocation } = plan.value;
     const published = await publish(config, [
@@ -101,7 +103,7 @@ const keyRotate: CommandSpec = {
   },
   run: (context) => {
     const { end = false, force = false } = context.command.opts<RotateFlags>();
-    return show(
+    return printAnswer(
       context,
       callAgent(context.config.run, 'POST /v1/key', { end, force }),
       keyChangeText,
@@ -140,9 +142,10 @@ export function membersText(
   const apart = new Set(peers.filter((peer) => peer.apart).map(({ member }) => member));
   const unconnected = (member: string): string =>
     apart.has(member) ? 'no direct connection needed' : 'unreachable';
-  const living = (member: MemberReport): string => `${member.isGone ? 1 : 0} ${member.name || '~'}`;
-  const sorted = [...members].sort((a, b) => (living(a) < living(b) ? -1 : 1));
-  return titled(
+  const sortKey = (member: MemberReport): string =>
+    `${member.isGone ? 1 : 0} ${member.name || '~'}`;
+  const sorted = [...members].sort((a, b) => (sortKey(a) < sortKey(b) ? -1 : 1));
+  return tableWithHeader(
     ['NAME', 'ROLE', 'STATE', 'ADMITTED BY', 'ID'],
     sorted.map(({ member, name, role, connected, isGone, by, byName }) => [
       name || '(not started yet)',
@@ -176,12 +179,13 @@ export function revokedText({ member, name }: RevocationPlan): string {
 export function keyChangeText({ keys, lacking }: KeyChangeReport): string {
   const names = lacking.map(nameOrId).join(', ');
   if (keys === 1) {
-    const out =
+    const lockedOutText =
       names === ''
         ? ''
         : ` These hosts cannot connect until you run "hedgerow key renew" on them with a new token: ${names}.`;
-    return `Only the current pre-shared key is accepted now. Tokens with an earlier key are invalid.${out}`;
+    return `Only the current pre-shared key is accepted now. Tokens with an earlier key are invalid.${lockedOutText}`;
   }
-  const first = names === '' ? '' : `\nFirst wait until these hosts have the new key: ${names}`;
-  return `A new pre-shared key is being distributed, and new tokens contain it. Retire the previous key with: hedgerow key rotate --end${first}`;
+  const waitAdvice =
+    names === '' ? '' : `\nFirst wait until these hosts have the new key: ${names}`;
+  return `A new pre-shared key is being distributed, and new tokens contain it. Retire the previous key with: hedgerow key rotate --end${waitAdvice}`;
 }

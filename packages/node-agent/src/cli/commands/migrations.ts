@@ -4,7 +4,7 @@ import { formatAddress, parseAddress } from '@hedgerow/core/address';
 import { callAgent } from '../../api/index.ts';
 import type { MigrationReport, MigrationStep } from '../../contract/migrations.ts';
 import { printResult } from '../answer.ts';
-import { show } from '../ask.ts';
+import { printAnswer } from '../ask.ts';
 import { migrationsText, migrationText } from '../text/migrationText.ts';
 import type { CommandContext, CommandSpec } from './types.ts';
 
@@ -16,7 +16,7 @@ const migrationStatus: CommandSpec = {
   usage: 'status',
   help: 'show what is fenced in each pool, why, and what is left to do',
   run: (context) =>
-    show(context, callAgent(context.config.run, 'GET /v1/migrations'), migrationsText),
+    printAnswer(context, callAgent(context.config.run, 'GET /v1/migrations'), migrationsText),
 };
 
 /** `hedgerow migration begin` */
@@ -33,7 +33,11 @@ const migrationBegin: CommandSpec = {
   run(context) {
     const { range } = context.command.opts<{ range?: readonly string[] }>();
     const pool = context.command.args[0] ?? '';
-    return take(context, { pool, step: 'begin', ...(range === undefined ? {} : { range }) });
+    return runMigrationStep(context, {
+      pool,
+      step: 'begin',
+      ...(range === undefined ? {} : { range }),
+    });
   },
 };
 
@@ -61,16 +65,17 @@ const migrationEnd: CommandSpec = {
     const {
       force = false,
       abandon = false,
-      ...more
+      ...otherFlags
     } = context.command.opts<{
       force?: boolean;
       abandon?: boolean;
       ignoreBlind?: boolean;
     }>();
-    const [named] = context.command.args;
-    const pool = named === undefined ? await onlyPool(context) : ok(named);
-    const flags = { force, abandon, ...(more.ignoreBlind && { ignoreBlind: true }) };
-    return pool.ok ? take(context, { pool: pool.value, step: 'end', ...flags }) : pool;
+    const [poolArgument] = context.command.args;
+    const pool =
+      poolArgument === undefined ? await defaultMigrationPool(context) : ok(poolArgument);
+    const flags = { force, abandon, ...(otherFlags.ignoreBlind && { ignoreBlind: true }) };
+    return pool.ok ? runMigrationStep(context, { pool: pool.value, step: 'end', ...flags }) : pool;
   },
 };
 
@@ -88,7 +93,7 @@ const migrationRelease: CommandSpec = {
       if (!parsed.ok) return refuse('address', parsed.error.message);
       const address = formatAddress(parsed.value);
       const holder = all.value.find(({ members }) => members[0]?.held.includes(address));
-      if (holder === undefined) return notHeld(address);
+      if (holder === undefined) return refuseNotHeld(address);
       byPool.set(holder.pool, [...(byPool.get(holder.pool) ?? []), address]);
     }
     const reports: MigrationReport[] = [];
@@ -102,26 +107,34 @@ const migrationRelease: CommandSpec = {
   },
 };
 
-function notHeld(address: string): Result<never> {
+function refuseNotHeld(address: string): Result<never> {
   return refuse(
     'address',
     `This host does not hold ${address}. "hedgerow migration status" shows which host does. Nothing was changed.`,
   );
 }
 
-function take(context: CommandContext, step: MigrationStep): Promise<Result<unknown>> {
-  return show(context, callAgent(context.config.run, 'POST /v1/migrations', step), migrationText);
+function runMigrationStep(context: CommandContext, step: MigrationStep): Promise<Result<unknown>> {
+  return printAnswer(
+    context,
+    callAgent(context.config.run, 'POST /v1/migrations', step),
+    migrationText,
+  );
 }
 
 /**
  * Chooses the pool for a `migration end` that names none: the only pool with fenced addresses, or else the only one
  * that had a migration.
  */
-async function onlyPool({ config }: CommandContext): Promise<Result<string>> {
+async function defaultMigrationPool({ config }: CommandContext): Promise<Result<string>> {
   const all = await callAgent(config.run, 'GET /v1/migrations');
   if (!all.ok) return all;
-  const fencing = all.value.filter((each) => each.state === 'open' || each.fencedAddresses > 0);
-  const [first, ...others] = (fencing.length > 0 ? fencing : all.value).map(({ pool }) => pool);
+  const fencedMigrations = all.value.filter(
+    (each) => each.state === 'open' || each.fencedAddresses > 0,
+  );
+  const [first, ...others] = (fencedMigrations.length > 0 ? fencedMigrations : all.value).map(
+    ({ pool }) => pool,
+  );
   if (first === undefined) return refuse('not-migrating', 'No pool has a migration.');
   if (others.length === 0) return ok(first);
   return refuse('usage', `Name the pool: ${[first, ...others].join(' or ')}.`);

@@ -4,8 +4,8 @@ import { callAgent } from '../../api/index.ts';
 import type { DnsName, PeerStatus } from '../../contract/status.ts';
 import { dnsLimits } from '../../host/dns/names.ts';
 import { familyOf } from '../../support/addresses.ts';
-import { show } from '../ask.ts';
-import { titled } from '../text/terminal.ts';
+import { printAnswer } from '../ask.ts';
+import { tableWithHeader } from '../text/terminal.ts';
 import type { CommandSpec } from './types.ts';
 
 const stateText = { served: 'yes', conflict: 'no: two projects claim it' } as const;
@@ -51,7 +51,7 @@ export function namesText(all: readonly DnsName[], status: Circumstances): strin
     row.project ?? '-',
     row.state === 'omitted' ? `no: ${causeOf(row)}` : stateText[row.state],
   ]);
-  return titled(['NAME', 'ADDRESS', 'HOST', 'PROJECT', 'RESOLVES'], rows);
+  return tableWithHeader(['NAME', 'ADDRESS', 'HOST', 'PROJECT', 'RESOLVES'], rows);
 }
 
 /** `hedgerow names` */
@@ -62,6 +62,8 @@ export const names: CommandSpec = {
     const { run } = context.config;
     const status = await callAgent(run, 'GET /v1/status');
     if (!status.ok) return status;
-    return show(context, callAgent(run, 'GET /v1/names'), (all) => namesText(all, status.value));
+    return printAnswer(context, callAgent(run, 'GET /v1/names'), (all) =>
+      namesText(all, status.value),
+    );
   },
 };

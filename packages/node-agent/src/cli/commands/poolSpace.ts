@@ -15,11 +15,11 @@ import { type Pool, poolWarnings } from '@hedgerow/core/pool';
 import { callAgent } from '../../api/index.ts';
 import type { MigrationStep } from '../../contract/migrations.ts';
 import type { GrowthPlan } from '../../contract/pools.ts';
-import { confirm, orUnchanged, printResult } from '../answer.ts';
+import { confirm, printResult, succeedIfUnchanged } from '../answer.ts';
 import { badTimeout, waitFor } from '../ask.ts';
-import { authorityOf, publish, withAuthorityKey } from '../authority.ts';
+import { addAuthorityOptions, loadAuthority, publish } from '../authority.ts';
 import { type Config, parseDuration } from '../config/index.ts';
-import { hostWarnings, strandingNotes } from '../poolWarnings.ts';
+import { hostWarnings, strandedAddressNotes } from '../poolWarnings.ts';
 import { poolsText } from './pools.ts';
 import type { CommandContext, CommandSpec } from './types.ts';
 
@@ -45,16 +45,16 @@ export const poolAdd: CommandSpec = {
         'how long to wait until the pool exists, such as 30s or 5m',
         '30s',
       );
-    withAuthorityKey(command);
+    addAuthorityOptions(command);
   },
   async run(context) {
     const { config, command, io } = context;
     const { timeout, yes = false, migrating = false } = command.opts<Flags>();
     const timeoutMs = parseDuration(timeout);
     if (timeoutMs === undefined) return badTimeout(timeout);
-    const short = checkLengths(splitSettings(command.args));
-    if (!short.ok) return short;
-    const signer = await authorityOf(context);
+    const lengthCheck = checkLengths(splitSettings(command.args));
+    if (!lengthCheck.ok) return lengthCheck;
+    const signer = await loadAuthority(context);
     if (!signer.ok) return signer;
     const query = {
       pool: command.args[0] ?? '',
@@ -62,24 +62,24 @@ export const poolAdd: CommandSpec = {
     };
     const fetchPlan = () => callAgent(config.run, 'GET /v1/pools/addition', query);
     const plan = await fetchPlan();
-    if (!plan.ok) return orUnchanged(context, plan);
+    if (!plan.ok) return succeedIfUnchanged(context, plan);
     const { addition, isAsked } = plan.value;
     const { pool } = addition;
     if (migrating && pool.durable) return refuseFence();
     const warnings = [...poolWarnings([pool]), ...(await hostWarnings([pool], migrating))];
-    const { liveWarnings } = await import('../earlierCluster.ts');
+    const { liveAddressWarnings } = await import('../earlierCluster.ts');
     // Only warn of live addresses in the pool. Asking for confirmation would stop scripts.
-    const live = migrating ? [] : await liveWarnings([pool]);
-    for (const note of strandingNotes([pool])) io.err(`note: ${note}`);
+    const live = migrating ? [] : await liveAddressWarnings([pool]);
+    for (const note of strandedAddressNotes([pool])) io.err(`note: ${note}`);
     for (const warning of [...rangeWarnings(pool), ...warnings, ...live])
       io.err(`warning: ${warning}`);
     if (!isAsked) {
       if (warnings.length > 0 && !yes) {
         io.err('A pool cannot be removed later, and its prefix can only grow.');
-        const meant = await confirm(io, pool.name);
-        if (!meant.ok) return meant;
+        const confirmation = await confirm(io, pool.name);
+        if (!confirmation.ok) return confirmation;
       }
-      const fenced = migrating ? await fence(config.run, pool) : ok(undefined);
+      const fenced = migrating ? await fenceNewPool(config.run, pool) : ok(undefined);
       if (!fenced.ok) return fenced;
       const { signAddition } = await import('@hedgerow/core/entries');
       const published = await publish(config, [signAddition(signer.value, addition)]);
@@ -100,7 +100,7 @@ export const poolAdd: CommandSpec = {
 };
 
 /** Fences a pool that is about to be added. All members confirm the fence first, so that none allocates without it. */
-function fence(run: string, { name, prefix }: Pool): Promise<Result<unknown>> {
+function fenceNewPool(run: string, { name, prefix }: Pool): Promise<Result<unknown>> {
   const step: MigrationStep = { pool: name, step: 'begin', range: [prefix], isNewPool: true };
   return callAgent(run, 'POST /v1/migrations', step);
 }
@@ -114,35 +114,35 @@ export const poolGrow: CommandSpec = {
     command
       .option('--yes', 'do not ask for confirmation if the new addresses seem to be in use')
       .option('--timeout <time>', 'how long to wait until it has grown, such as 30s or 5m', '30s');
-    withAuthorityKey(command);
+    addAuthorityOptions(command);
   },
   async run(context) {
     const { config, command, io } = context;
     const { timeout, yes = false } = command.opts<Flags>();
     const timeoutMs = parseDuration(timeout);
     if (timeoutMs === undefined) return badTimeout(timeout);
-    const signer = await authorityOf(context);
+    const signer = await loadAuthority(context);
     if (!signer.ok) return signer;
     const [pool = '', prefix = ''] = command.args;
     const query = { pool, prefix, writer: signer.value.member };
     const plan = await callAgent(config.run, 'GET /v1/pools/growth', query);
-    if (!plan.ok) return orUnchanged(context, plan);
-    const { liveWarnings } = await import('../earlierCluster.ts');
-    const added = newParts(plan.value);
-    const conflicts = [...(await hostWarnings(added)), ...(await liveWarnings(added))];
+    if (!plan.ok) return succeedIfUnchanged(context, plan);
+    const { liveAddressWarnings } = await import('../earlierCluster.ts');
+    const added = addedPrefixPools(plan.value);
+    const conflicts = [...(await hostWarnings(added)), ...(await liveAddressWarnings(added))];
     for (const warning of [...conflicts, ...plan.value.warnings]) io.err(`warning: ${warning}`);
     if (conflicts.length > 0 && !yes && !plan.value.isAsked) {
       io.err('A pool cannot shrink later.');
-      const meant = await confirm(io, pool);
-      if (!meant.ok) return meant;
+      const confirmation = await confirm(io, pool);
+      if (!confirmation.ok) return confirmation;
     }
-    const grown = await grow(config, signer.value, plan.value, timeoutMs);
+    const grown = await growPool(config, signer.value, plan.value, timeoutMs);
     return grown.ok ? showPool(context, pool, 'The pool has grown.') : grown;
   },
 };
 
 /** Returns each prefix that a growing pool gains as a pool of its own, so that the checks for new pools apply to it. */
-export function newParts({ addition, after }: GrowthPlan): readonly Pool[] {
+export function addedPrefixPools({ addition, after }: GrowthPlan): readonly Pool[] {
   const routes = after.routes === 'none' ? ({ routes: 'none' } as const) : {};
   return addedPrefixes(addition).map((prefix) => ({
     ...addition.pool,
@@ -155,7 +155,7 @@ export function newParts({ addition, after }: GrowthPlan): readonly Pool[] {
  * Signs and publishes the growth of a pool, unless that was done already, and waits for the result. Codes: `timeout`,
  * `superseded`, and those of the agent.
  */
-export async function grow(
+export async function growPool(
   config: Config,
   signer: Signer,
   { addition, isAsked }: GrowthPlan,
@@ -189,11 +189,11 @@ export async function grow(
 async function showPool(
   context: CommandContext,
   name: string,
-  news: string,
+  headline: string,
 ): Promise<Result<void>> {
   const pools = await callAgent(context.config.run, 'GET /v1/pools');
   if (!pools.ok) return pools;
-  const named = pools.value.filter((pool) => pool.name === name);
-  const text = `${news} Other hosts learn of it by gossip:\n${poolsText(named)}`;
-  return printResult(context, named[0], () => text);
+  const matching = pools.value.filter((pool) => pool.name === name);
+  const text = `${headline} Other hosts learn of it by gossip:\n${poolsText(matching)}`;
+  return printResult(context, matching[0], () => text);
 }

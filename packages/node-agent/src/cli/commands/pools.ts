@@ -16,8 +16,8 @@ import type { NodeReport, PinStatus } from '../../contract/status.ts';
 import { familyOf } from '../../support/addresses.ts';
 import { nameOrId, plural } from '../../support/text.ts';
 import { pinLines } from '../../wording/pins.ts';
-import { orUnchanged, printResult } from '../answer.ts';
-import { authorityOf, publish, withAuthorityKey } from '../authority.ts';
+import { printResult, succeedIfUnchanged } from '../answer.ts';
+import { addAuthorityOptions, loadAuthority, publish } from '../authority.ts';
 import { table } from '../text/terminal.ts';
 import { containerText } from './addresses.ts';
 import type { CommandContext, CommandSpec } from './types.ts';
@@ -36,15 +36,16 @@ const poolLs: CommandSpec = {
     const hasDisabledPool = pools.value.some(({ disabled }) => disabled);
     const nodes = hasDisabledPool ? await callAgent(run, 'GET /v1/nodes') : ok([]);
     if (!nodes.ok) return nodes;
-    const counted = await callAgent(run, 'GET /v1/cluster/totals');
+    const clusterTotals = await callAgent(run, 'GET /v1/cluster/totals');
     // Tolerate `not-found`, because an agent of an earlier release reports no totals.
-    if (!counted.ok && counted.error.code !== 'not-found') return counted;
+    if (!clusterTotals.ok && clusterTotals.error.code !== 'not-found') return clusterTotals;
     const status = await callAgent(run, 'GET /v1/status');
     if (!status.ok) return status;
     const listed = pools.value.map((pool): ListedPool => {
-      const totals = counted.ok && counted.value.find((each) => each.pool === pool.name);
+      const totals =
+        clusterTotals.ok && clusterTotals.value.find((each) => each.pool === pool.name);
       const pins = pinsIn(pool.name, status.value.pins);
-      return { ...withRemainder(pool, nodes.value), ...(totals && { totals }), ...pins };
+      return { ...withRemainingUsage(pool, nodes.value), ...(totals && { totals }), ...pins };
     });
     return printResult(context, listed, poolsText);
   },
@@ -56,7 +57,7 @@ const poolSet: CommandSpec = {
   usage: 'set <pool> <key=value...>',
   help: 'change the properties of a pool on all hosts',
   setUp(command) {
-    withAuthorityKey(command);
+    addAuthorityOptions(command);
     command
       .summary(command.description())
       .description(
@@ -72,7 +73,7 @@ const poolDisable: CommandSpec = {
   group,
   usage: 'disable <pool>',
   help: 'stop allocating from a pool on all hosts; running containers keep their addresses',
-  setUp: withAuthorityKey,
+  setUp: addAuthorityOptions,
   run: (context) => changeAndPrint(context, ['disabled=true']),
 };
 
@@ -81,7 +82,7 @@ const poolEnable: CommandSpec = {
   group,
   usage: 'enable <pool>',
   help: 'allocate from a disabled pool again',
-  setUp: withAuthorityKey,
+  setUp: addAuthorityOptions,
   run: (context) => changeAndPrint(context, ['disabled=false']),
 };
 
@@ -92,10 +93,10 @@ async function changeAndPrint(
   const changed = await changePool(context, context.command.args[0] ?? '', changes);
   return changed.ok
     ? printResult(context, changed.value, changedPoolText)
-    : orUnchanged(context, changed);
+    : succeedIfUnchanged(context, changed);
 }
 
-/** Signs and publishes `KEY=VALUE` changes of a pool. Codes: those of `authorityOf` and of the agent. */
+/** Signs and publishes `KEY=VALUE` changes of a pool. Codes: those of `loadAuthority` and of the agent. */
 export async function changePool(
   context: CommandContext,
   pool: string,
@@ -103,9 +104,9 @@ export async function changePool(
 ): Promise<Result<PoolPlan>> {
   const { config } = context;
   // Check lengths here, because an overlong list would not fit into the request to the agent.
-  const short = checkLengths(splitSettings(changes));
-  if (!short.ok) return short;
-  const signer = await authorityOf(context);
+  const lengthCheck = checkLengths(splitSettings(changes));
+  if (!lengthCheck.ok) return lengthCheck;
+  const signer = await loadAuthority(context);
   if (!signer.ok) return signer;
   const writer = signer.value.member;
   const query = { pool, set: changes.join('\n'), writer };
@@ -127,7 +128,7 @@ export function poolsText(pools: readonly ListedPool[]): string {
       pool.prefix,
       pool.durable ? 'durable=only' : `block=${pool.blockLength}`,
       `subnet=${pool.subnet}`,
-      ...settingsOf(pool, ({ listLayout, field }) =>
+      ...propertyTexts(pool, ({ listLayout, field }) =>
         pool.durable ? field === 'gateway' : listLayout === 'column',
       ),
     ]),
@@ -135,11 +136,13 @@ export function poolsText(pools: readonly ListedPool[]): string {
   return pools
     .flatMap((pool, at) => [
       lines[at] ?? '',
-      ...settingsOf(pool, ({ listLayout }) => listLayout === 'lines').map((text) => `    ${text}`),
-      ...seldomLine(pool),
+      ...propertyTexts(pool, ({ listLayout }) => listLayout === 'lines').map(
+        (text) => `    ${text}`,
+      ),
+      ...rarePropertiesLine(pool),
       ...(pool.grownFrom === undefined ? [] : [`    grown from ${pool.grownFrom.join(', ')}`]),
       ...emptyZoneLines(pool).map((line) => `    ${line}`),
-      ...remainderLines(pool).map((line) => `    ${line}`),
+      ...remainingUsageLines(pool).map((line) => `    ${line}`),
       ...disallowedAddressLines(pool).map((line) => `    ${line}`),
       ...(pool.pins ?? []).flatMap(pinLines).map((line) => `    ${line}`),
     ])
@@ -172,12 +175,12 @@ function totalsLines(pools: readonly ListedPool[]): readonly string[] {
 /** The message that `pool set` prints on success. */
 export function changedPoolText({ before, after, warnings }: PoolPlan): string {
   const changes = poolProperties.flatMap((property) => {
-    const [was, is] = [before, after].map(
+    const [oldValue, newValue] = [before, after].map(
       (pool) =>
-        valuesOf(pool, property).join(' ') ||
+        propertyValues(pool, property).join(' ') ||
         (['range', 'zone'].includes(property.field) ? 'default' : 'nothing'),
     );
-    return was === is ? [] : [`  ${property.key}=${is}, was ${was}`];
+    return oldValue === newValue ? [] : [`  ${property.key}=${newValue}, was ${oldValue}`];
   });
   return [
     `Changed pool ${after.name}:`,
@@ -189,7 +192,7 @@ export function changedPoolText({ before, after, warnings }: PoolPlan): string {
 }
 
 /** The value as it is typed on a command line; a list yields one string per item. */
-function valuesOf(
+function propertyValues(
   pool: PoolReport,
   { field, format, listLayout }: PoolProperty,
 ): readonly string[] {
@@ -200,27 +203,27 @@ function valuesOf(
   return listLayout === 'lines' ? [] : ['default'];
 }
 
-function settingsOf(
+function propertyTexts(
   pool: PoolReport,
   isWanted: (property: PoolProperty) => boolean,
 ): readonly string[] {
   return poolProperties
     .filter(isWanted)
-    .flatMap((property) => valuesOf(pool, property).map((text) => `${property.key}=${text}`));
+    .flatMap((property) => propertyValues(pool, property).map((text) => `${property.key}=${text}`));
 }
 
 /**
  * Formats a pool's rarely used properties as one line. A group of related properties appears only if one of them
  * differs from its default.
  */
-function seldomLine(pool: PoolReport): readonly string[] {
+function rarePropertiesLine(pool: PoolReport): readonly string[] {
   const values: Partial<Record<PoolProperty['field'], unknown>> = pool;
   const groups = poolProperties.flatMap(({ field, defaultValue, listLayout }) =>
     typeof listLayout === 'object' && (values[field] ?? defaultValue) !== defaultValue
       ? [listLayout.group]
       : [],
   );
-  const shown = settingsOf(
+  const shown = propertyTexts(
     pool,
     ({ listLayout }) => typeof listLayout === 'object' && groups.includes(listLayout.group),
   );
@@ -234,14 +237,14 @@ function emptyZoneLines({ emptyZones = [] }: PoolReport): readonly string[] {
   );
 }
 
-function remainderLines({ remaining }: ListedPool): readonly string[] {
+function remainingUsageLines({ remaining }: ListedPool): readonly string[] {
   if (remaining === undefined) return [];
   const { used, nodes, uncounted } = remaining;
-  const where = nodes.map((node) => `${node.used} on ${nameOrId(node)}`).join(', ');
-  const left = `${plural(used, 'address')} still in use${where && `: ${where}`}`;
-  if (uncounted.length === 0) return [left];
+  const perNodeText = nodes.map((node) => `${node.used} on ${nameOrId(node)}`).join(', ');
+  const inUseText = `${plural(used, 'address')} still in use${perNodeText && `: ${perNodeText}`}`;
+  if (uncounted.length === 0) return [inUseText];
   return [
-    left,
+    inUseText,
     `not counted, because this host has no reply from them: ${uncounted.map(nameOrId).join(', ')}`,
   ];
 }
@@ -258,7 +261,7 @@ function disallowedAddressLines({ kept }: PoolReport): readonly string[] {
  * Adds `remaining`, the count of addresses still in use, to a disabled pool. A member that did not reply is listed as
  * uncounted only if it owns space in the pool.
  */
-function withRemainder(pool: PoolReport, nodes: readonly NodeReport[]): ListedPool {
+function withRemainingUsage(pool: PoolReport, nodes: readonly NodeReport[]): ListedPool {
   if (pool.disabled !== true || pool.durable) return pool;
   const users = nodes.flatMap(({ member, name, told }) => {
     const used = told?.pools.find((each) => each.pool === pool.name)?.used ?? 0;

@@ -11,7 +11,7 @@ const confirmationWord = 'accept-loss';
 /**
  * Access to the report on blocks that a wipe lost: through the agent or, while that is stopped, its state directory.
  */
-interface Source {
+interface LossSource {
   report(): Promise<Result<LossReport>>;
   accept(ignoreBlind: boolean): Promise<Result<LossReport>>;
   close(): void;
@@ -30,7 +30,7 @@ export const acceptLoss: CommandSpec = {
     );
   },
   async run(context) {
-    const source = await sourceOf(context);
+    const source = await openLossSource(context);
     if (!source.ok) return source;
     try {
       return await accept(context, source.value);
@@ -40,7 +40,7 @@ export const acceptLoss: CommandSpec = {
   },
 };
 
-async function accept(context: CommandContext, source: Source): Promise<Result<unknown>> {
+async function accept(context: CommandContext, source: LossSource): Promise<Result<unknown>> {
   const { command, io } = context;
   const plan = await source.report();
   if (!plan.ok) return plan;
@@ -51,14 +51,14 @@ async function accept(context: CommandContext, source: Source): Promise<Result<u
   const { lost, inUse, unseen } = plan.value;
   if (lost.length > 0 && inUse === undefined && (unseen === undefined || ignoreBlind)) {
     io.err(lossPlanText(plan.value));
-    const meant = yes ? ok(undefined) : await confirm(io, confirmationWord);
-    if (!meant.ok) return meant;
+    const confirmation = yes ? ok(undefined) : await confirm(io, confirmationWord);
+    if (!confirmation.ok) return confirmation;
   }
   const accepted = await source.accept(ignoreBlind);
   return accepted.ok ? printResult(context, accepted.value, acceptedLossText) : accepted;
 }
 
-async function sourceOf({ config }: CommandContext): Promise<Result<Source>> {
+async function openLossSource({ config }: CommandContext): Promise<Result<LossSource>> {
   const first = await callAgent(config.run, 'GET /v1/run-dir/loss');
   if (first.ok || first.error.code !== 'agent-down') {
     return ok({
@@ -80,8 +80,8 @@ const maxRows = 8;
 
 /** Describes what the operator is asked to confirm. */
 function lossPlanText({ lost }: LossReport): string {
-  const rows = lost.slice(0, maxRows).map(({ pool, prefix, lost: what }) => {
-    return `  ${pool}  ${prefix}${what === 'record' ? '  allocated to an unknown container' : ''}`;
+  const rows = lost.slice(0, maxRows).map(({ pool, prefix, lost: lossKind }) => {
+    return `  ${pool}  ${prefix}${lossKind === 'record' ? '  allocated to an unknown container' : ''}`;
   });
   const more = lost.length - rows.length;
   return [
@@ -97,12 +97,12 @@ function lossPlanText({ lost }: LossReport): string {
 /** Lists the blocks and addresses that are usable again. */
 function acceptedLossText({ lost }: LossReport): string {
   if (lost.length === 0) return 'The run directory has lost nothing; nothing was changed.';
-  const addresses = lost.filter(({ lost: what }) => what === 'record');
-  const blocks = lost.filter(({ lost: what }) => what !== 'record');
-  return [...againText(blocks, 'block'), ...againText(addresses, 'address')].join('\n');
+  const addresses = lost.filter(({ lost: lossKind }) => lossKind === 'record');
+  const blocks = lost.filter(({ lost: lossKind }) => lossKind !== 'record');
+  return [...reusableLines(blocks, 'block'), ...reusableLines(addresses, 'address')].join('\n');
 }
 
-function againText(lost: LossReport['lost'], noun: string): readonly string[] {
+function reusableLines(lost: LossReport['lost'], noun: string): readonly string[] {
   if (lost.length === 0) return [];
   const names = lost.slice(0, maxRows).map(({ prefix }) => prefix);
   const more = lost.length > maxRows ? ', ...' : '';

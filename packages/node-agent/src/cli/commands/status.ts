@@ -17,7 +17,7 @@ import { statusText } from '../text/statusText.ts';
 import { entryText } from '../text/terminal.ts';
 import type { CommandContext, CommandSpec } from './types.ts';
 
-const watchPauseMs = 2000;
+const watchIntervalMs = 2000;
 
 interface Flags {
   readonly verbose?: boolean;
@@ -55,20 +55,23 @@ export const status: CommandSpec = {
     if (!waited.ok) return waited;
     if (watch) return watchStatus(context);
     const report = await callWithNodes(context.config.run, 'GET /v1/status');
-    if (!report.ok) return explained(context, report.error);
-    const text = context.config.json ? '' : await textOf(context, report.value);
+    if (!report.ok) return withMissingAgentAdvice(context, report.error);
+    const text = context.config.json ? '' : await renderStatus(context, report.value);
     return printResult(context, report.value, () => text);
   },
 };
 
-async function explained(context: CommandContext, error: Refusal): Promise<Result<never>> {
+async function withMissingAgentAdvice(
+  context: CommandContext,
+  error: Refusal,
+): Promise<Result<never>> {
   // Imported on demand, so that the command starts fast while the agent answers.
   const { explainMissingAgent } = await import('../missingAgent.ts');
   const { hostToDiagnose } = await import('./up/realHost.ts');
   return { ok: false, error: explainMissingAgent(error, context.config, hostToDiagnose(context)) };
 }
 
-async function textOf(context: CommandContext, report: Status): Promise<string> {
+async function renderStatus(context: CommandContext, report: Status): Promise<string> {
   const { verbose } = context.command.opts<Flags>();
   const recovery = await stepsToShow(context, report, verbose);
   const text = statusText(
@@ -83,14 +86,16 @@ async function textOf(context: CommandContext, report: Status): Promise<string> 
 /** Redraws the status until the process is interrupted. With `--json`, prints one line per refresh. */
 async function watchStatus(context: CommandContext): Promise<Result<unknown>> {
   const { config, io } = context;
-  const ending = io.untilStopped();
+  const stopSignal = io.untilStopped();
   const draw = io.redraw ?? io.out;
   for (;;) {
     const report = await callWithNodes(config.run, 'GET /v1/status');
     if (config.json) io.out(printableJson(report.ok ? report.value : report.error));
     else
-      draw(report.ok ? await textOf(context, report.value) : `hedgerow: ${report.error.message}`);
-    const ended = await Promise.race([ending, sleep(watchPauseMs)]);
+      draw(
+        report.ok ? await renderStatus(context, report.value) : `hedgerow: ${report.error.message}`,
+      );
+    const ended = await Promise.race([stopSignal, sleep(watchIntervalMs)]);
     if (ended !== undefined) return ok(undefined);
   }
 }
@@ -106,31 +111,37 @@ export const map: CommandSpec = {
     const { config, command, io } = context;
     const { pool } = command.opts<{ pool?: string }>();
     const report = await callWithNodes(config.run, 'GET /v1/map', { pool });
-    return report.ok ? printResult(context, report.value, (drawn) => mapText(drawn, io)) : report;
+    return report.ok
+      ? printResult(context, report.value, (mapReport) => mapText(mapReport, io))
+      : report;
   },
 };
 
 /** How many past events `--follow` prints first. */
-const before = 10;
+const backlogCount = 10;
 
 export const events: CommandSpec = {
   usage: 'events',
   help: 'list the events on this host since its agent started, oldest first',
   setUp: (command) => {
-    command.option('-f, --follow', `print the last ${before} events, then follow new ones`);
+    command.option('-f, --follow', `print the last ${backlogCount} events, then follow new ones`);
   },
   run: async (context) => {
     const { config, command } = context;
-    const known = await callAgent(config.run, 'GET /v1/events');
-    if (!known.ok) return known;
-    if (command.opts<{ follow?: boolean }>().follow === true) return follow(context, known.value);
-    for (const entry of known.value) print(context, entry);
+    const pastEvents = await callAgent(config.run, 'GET /v1/events');
+    if (!pastEvents.ok) return pastEvents;
+    if (command.opts<{ follow?: boolean }>().follow === true)
+      return follow(context, pastEvents.value);
+    for (const entry of pastEvents.value) print(context, entry);
     return ok(undefined);
   },
 };
 
-function follow(context: CommandContext, known: readonly JournalEntry[]): Promise<Result<never>> {
-  const first = Math.max(0, (known.at(-1)?.number ?? 0) - before);
+function follow(
+  context: CommandContext,
+  pastEvents: readonly JournalEntry[],
+): Promise<Result<never>> {
+  const first = Math.max(0, (pastEvents.at(-1)?.number ?? 0) - backlogCount);
   return followEvents(context.config.run, first, (entry) => print(context, entry));
 }
 

@@ -9,17 +9,22 @@ import type { TokenReport } from '../../contract/tokens.ts';
 import type { TokenWish } from '../../identity/token/index.ts';
 import { nameOrId, shortId } from '../../support/text.ts';
 import { printResult } from '../answer.ts';
-import { show, waitFor } from '../ask.ts';
-import { admission, countingAuthority, publish, withAuthorityKey } from '../authority.ts';
+import { printAnswer, waitFor } from '../ask.ts';
+import {
+  addAuthorityOptions,
+  createAdmission,
+  loadCurrentAuthority,
+  publish,
+} from '../authority.ts';
 import { type Config, parseDuration } from '../config/index.ts';
-import { inFlags } from '../inFlags.ts';
+import { withFlagNames } from '../inFlags.ts';
 import { checkSponsorAnswers } from '../sponsors.ts';
 import { table } from '../text/terminal.ts';
 import { findTokenTarget } from '../tokenTarget.ts';
 import type { CommandContext, CommandSpec } from './types.ts';
 
 /** How long the agent may take to store an admission. */
-const storeMs = 10_000;
+const admissionTimeoutMs = 10_000;
 
 /** Looks up the member with this id. Undefined for a node that has not joined, or has departed. */
 async function existingMember(
@@ -39,24 +44,24 @@ async function roleOutcome(
   role: Role,
   isByAuthority: boolean,
 ): Promise<string> {
-  const who = nameOrId(before);
-  if (before.role === role) return `${who} already has the role ${role}.`;
+  const memberName = nameOrId(before);
+  if (before.role === role) return `${memberName} already has the role ${role}.`;
   if (!isByAuthority)
-    return `warning: ${who} keeps the role ${before.role}. To make it ${role}, repeat the command with --authority-key FILE.`;
+    return `warning: ${memberName} keeps the role ${before.role}. To make it ${role}, repeat the command with --authority-key FILE.`;
   const after = await waitFor(
     () => existingMember(config, before.member),
     (member) => member?.role === role,
-    storeMs,
+    admissionTimeoutMs,
   );
   if (!after.ok || after.value?.role !== role)
-    return `warning: ${who} does not have the role ${role} yet. Check "hedgerow member ls", and repeat the command if it does not change.`;
-  const unneeded = before.name === '' ? '' : ' It does not need the token below.';
-  return `${who} now has the role ${role} (was ${before.role}).${unneeded}`;
+    return `warning: ${memberName} does not have the role ${role} yet. Check "hedgerow member ls", and repeat the command if it does not change.`;
+  const tokenNote = before.name === '' ? '' : ' It does not need the token below.';
+  return `${memberName} now has the role ${role} (was ${before.role}).${tokenNote}`;
 }
 
 const group = 'token';
 /** A peer id of libp2p with an Ed25519 key. */
-const memberShape = /^12D3KooW[1-9A-HJ-NP-Za-km-z]{44}$/;
+const memberIdPattern = /^12D3KooW[1-9A-HJ-NP-Za-km-z]{44}$/;
 const roles: readonly string[] = ['member', 'sponsor', 'operator'] satisfies readonly Role[];
 
 interface Flags {
@@ -70,7 +75,7 @@ interface Flags {
 /** Returns the flags of `token create`, with a full member id in `for`. */
 async function resolvedFlags({ command, config, io }: CommandContext): Promise<Result<Flags>> {
   const flags = command.opts<Flags>();
-  if (flags.for === undefined || memberShape.test(flags.for)) return ok(flags);
+  if (flags.for === undefined || memberIdPattern.test(flags.for)) return ok(flags);
   const members = await callAgent(config.run, 'GET /v1/members');
   const found = await findTokenTarget(members.ok ? members.value : [], flags.for, io);
   return found.ok ? ok({ ...flags, for: found.value }) : found;
@@ -94,7 +99,7 @@ const tokenCreate: CommandSpec = {
         'role of the joining hosts: member, sponsor (may admit hosts) or operator (may also forget hosts)',
         'member',
       );
-    withAuthorityKey(
+    addAuthorityOptions(
       command,
       'sign the token with this authority key; required if this host is not a sponsor',
     );
@@ -108,11 +113,11 @@ const tokenCreate: CommandSpec = {
     const { config, io, command } = context;
     const isByAuthority = command.opts<Flags>().authorityKey !== undefined;
     const request = isByAuthority
-      ? await prepared(context, options.value)
+      ? await signedRequest(context, options.value)
       : ok(unsignedRequest(options.value));
     if (!request.ok) return request;
-    const made = await callAgent(config.run, 'POST /v1/tokens', request.value.body);
-    if (!made.ok) return made;
+    const created = await callAgent(config.run, 'POST /v1/tokens', request.value.body);
+    if (!created.ok) return created;
     const before = await existingMember(config, options.value.member);
     if (!before.ok) return before;
     const admitted = await publish(config, request.value.admissions);
@@ -121,9 +126,9 @@ const tokenCreate: CommandSpec = {
       io.err(
         await roleOutcome(config, before.value, options.value.role ?? 'member', isByAuthority),
       );
-    for (const warning of tokenWarnings(made.value.token).map(inFlags))
+    for (const warning of tokenWarnings(created.value.token).map(withFlagNames))
       io.err(`warning: ${warning}`);
-    return printResult(context, made.value, ({ token }) => token);
+    return printResult(context, created.value, ({ token }) => token);
   },
 };
 
@@ -132,7 +137,8 @@ const tokenLs: CommandSpec = {
   group,
   usage: 'ls',
   help: 'list the tokens created or used on this host, and how many hosts joined with each',
-  run: (context) => show(context, callAgent(context.config.run, 'GET /v1/tokens'), tokensText),
+  run: (context) =>
+    printAnswer(context, callAgent(context.config.run, 'GET /v1/tokens'), tokensText),
 };
 
 /** `hedgerow token revoke` */
@@ -141,27 +147,27 @@ const tokenRevoke: CommandSpec = {
   usage: 'revoke <id>',
   help: 'revoke a token by its id or id prefix, as "token ls" prints it',
   setUp: (command) =>
-    withAuthorityKey(command, 'authority key; with it, all sponsors reject the token'),
+    addAuthorityOptions(command, 'authority key; with it, all sponsors reject the token'),
   async run(context) {
     const { config, command } = context;
     const id = (command.args[0] ?? '').replace(/\.+$/, '');
     if (id === '')
       return refuse('usage', 'Name a token by its id: "hedgerow token ls" lists them.');
     // Check the authority key before revoking. If it failed later, the token would be revoked on this node only.
-    const signer = await countingAuthority(context);
+    const signer = await loadCurrentAuthority(context);
     if (!signer.ok && signer.error.code !== 'key-missing') return signer;
     const revoked = await callAgent(config.run, 'POST /v1/tokens/revoke', { id });
     if (signer.ok) return revokeEverywhere(context, signer.value, revoked, id);
     if (!revoked.ok) return revoked;
-    const others = await othersOf(config, revoked.value);
+    const others = await otherSponsorNames(config, revoked.value);
     if (!others.ok) return others;
-    const where = others.value.length === 0 ? '' : hereOnly(others.value);
-    return printResult(context, revoked.value, (token) => `Revoked token ${token.id}${where}`);
+    const scopeText = others.value.length === 0 ? '' : localOnlyText(others.value);
+    return printResult(context, revoked.value, (token) => `Revoked token ${token.id}${scopeText}`);
   },
 };
 
 /** The names of the other members that accept this token. */
-async function othersOf(
+async function otherSponsorNames(
   { run }: Config,
   { acceptedBy }: TokenReport,
 ): Promise<Result<readonly string[]>> {
@@ -173,7 +179,7 @@ async function othersOf(
   return ok(acceptedBy.filter((member) => member !== self).map(nameOf));
 }
 
-function hereOnly(sponsors: readonly string[]): string {
+function localOnlyText(sponsors: readonly string[]): string {
   return (
     ' on this host only. Other sponsors still accept it: pass --authority-key, or repeat the command on ' +
     `each of ${sponsors.join(', ')}`
@@ -190,7 +196,7 @@ async function revokeEverywhere(
   revoked: Result<TokenReport>,
   id: string,
 ): Promise<Result<unknown>> {
-  if (!revoked.ok && !memberShape.test(id)) return revoked;
+  if (!revoked.ok && !memberIdPattern.test(id)) return revoked;
   const { config } = context;
   const members = await callAgent(config.run, 'GET /v1/members');
   if (!members.ok) return members;
@@ -209,11 +215,11 @@ async function revokeEverywhere(
   const published = await publish(config, [signRevocation(signer, body)]);
   if (!published.ok) return published;
   const member = revoked.ok ? revoked.value.member : undefined;
-  const stays =
+  const stillMemberText =
     member !== undefined && members.value.some((each) => each.member === member)
       ? `. It was for ${shortId(member)}, which remains a member until you run "hedgerow member revoke".`
       : '';
-  return printResult(context, token, () => `Revoked token ${token.id}${stays}`);
+  return printResult(context, token, () => `Revoked token ${token.id}${stillMemberText}`);
 }
 
 function parseTokenOptions(
@@ -252,12 +258,12 @@ function unsignedRequest({ ttlMs = 0, ...options }: TokenWish): PreparedRequest 
  * Signs the invitation with the authority key. If it names a member, also signs that member's admission, so that the
  * token works even if no sponsor remains.
  */
-async function prepared(
+async function signedRequest(
   context: CommandContext,
   options: TokenWish,
 ): Promise<Result<PreparedRequest>> {
   const { config } = context;
-  const signer = await countingAuthority(context);
+  const signer = await loadCurrentAuthority(context);
   if (!signer.ok) return signer;
   const status = await callAgent(config.run, 'GET /v1/status');
   if (!status.ok) return status;
@@ -273,10 +279,10 @@ async function prepared(
     const isRevoked = status.value.alarms.some(({ code }) => code === 'revoked');
     const usable = isRevoked ? ok(undefined) : await checkSponsorAnswers(config.run, counter, role);
     if (!usable.ok) return usable;
-    const bearer = Buffer.from(seedOf(key)).toString('base64');
-    return ok({ body: { prepared: { signed, bearer } }, admissions: [] });
+    const bearerSeed = Buffer.from(seedOf(key)).toString('base64');
+    return ok({ body: { prepared: { signed, bearer: bearerSeed } }, admissions: [] });
   }
-  const admitted = await admission(signer.value, { network, member, role });
+  const admitted = await createAdmission(signer.value, { network, member, role });
   return ok({ body: { prepared: { signed } }, admissions: [admitted] });
 }
 

@@ -16,7 +16,7 @@ export interface CommandContext {
  * The context of a function that several commands share. If `command` is absent, flags such as
  * `--ignore-live-addresses` count as unset.
  */
-export type Caller = Pick<CommandContext, 'config' | 'io'> & { readonly command?: Command };
+export type CallerContext = Pick<CommandContext, 'config' | 'io'> & { readonly command?: Command };
 
 /** Defines a CLI command. If `run` refuses, the code `usage` means a usage error, and any other code a failure. */
 export interface CommandSpec {

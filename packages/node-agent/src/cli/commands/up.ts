@@ -20,8 +20,8 @@ export const up: CommandSpec = {
   usage: 'up [token]',
   help: 'set up this host: create a cluster or join one with a token, start the agent, and create a network for each container runtime',
   options: [...initOptions, ...nodeOptions, ...daemonOptions].map((option) => {
-    const otherwise = upDefaults[option.key];
-    return otherwise === undefined ? option : { ...option, otherwise };
+    const upDefault = upDefaults[option.key];
+    return upDefault === undefined ? option : { ...option, otherwise: upDefault };
   }),
   setUp: (command) => {
     tokenOptions(command);

@@ -1,18 +1,18 @@
 export { parseDuration } from '@hedgerow/core/pool';
 export { suggest } from '../../support/suggest.ts';
-export { keepRecordedRoutes, recordedRoutes } from './installedRoutes.ts';
+export { recordedRoutes, saveRecordedRoutes } from './installedRoutes.ts';
 export { loadConfig } from './load.ts';
 export {
   allOptions,
   type Config,
   commonOptions,
   daemonOptions,
-  defaultOf,
+  defaultText,
+  envVariableName,
   initOptions,
   nodeOptions,
   type OptionSpec,
-  variableOf,
 } from './options.ts';
 export { defaultConfigFile } from './places.ts';
 export { toAgentOptions } from './schema.ts';
-export { type LogLevel, truthOf } from './values.ts';
+export { type LogLevel, parseBoolean } from './values.ts';

@@ -8,26 +8,26 @@
 import { join } from 'node:path';
 import { ok, type Result } from '@hedgerow/core';
 import { textOrEmpty } from '../../support/files.ts';
-import { placeFile } from '../placeFile.ts';
+import { installFile } from '../placeFile.ts';
 
 /** The variable through which the agent's pod gets the mode. */
-export const installedVariable = 'HEDGEROW_INSTALLED_ROUTES';
+export const installedRoutesVariable = 'HEDGEROW_INSTALLED_ROUTES';
 
 type Env = Readonly<Record<string, string | undefined>>;
 
-function copyIn(stateDir: string): string {
+function localCopyPath(stateDir: string): string {
   return join(stateDir, 'installed-routes');
 }
 
 /** The recorded mode. Undefined for a cluster of 0.5.0 or earlier, and for one that was created with `host-gw`. */
 export function recordedRoutes(stateDir: string, env: Env): 'vxlan' | undefined {
-  const text = env[installedVariable] || textOrEmpty(copyIn(stateDir));
+  const text = env[installedRoutesVariable] || textOrEmpty(localCopyPath(stateDir));
   return text.trim() === 'vxlan' ? 'vxlan' : undefined;
 }
 
 /** Keeps this node's copy of the recorded mode. Code: `install`. */
-export function keepRecordedRoutes(stateDir: string, env: Env): Result<void> {
+export function saveRecordedRoutes(stateDir: string, env: Env): Result<void> {
   const mode = recordedRoutes(stateDir, env);
   if (mode === undefined || mode === recordedRoutes(stateDir, {})) return ok(undefined);
-  return placeFile(copyIn(stateDir), Buffer.from(`${mode}\n`), 0o600);
+  return installFile(localCopyPath(stateDir), Buffer.from(`${mode}\n`), 0o600);
 }

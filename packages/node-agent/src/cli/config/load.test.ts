@@ -5,9 +5,9 @@ import { must } from '@hedgerow/core';
 import { defaultTuning } from '@hedgerow/core/cluster';
 import { parseDuration } from '@hedgerow/core/pool';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { keepRecordedRoutes } from './installedRoutes.ts';
+import { saveRecordedRoutes } from './installedRoutes.ts';
 import { loadConfig, parseConfigFile } from './load.ts';
-import { allOptions, defaultOf } from './options.ts';
+import { allOptions, defaultText } from './options.ts';
 
 let dir: string;
 let file: string;
@@ -39,10 +39,10 @@ describe('a configuration', () => {
     writeFileSync(file, `routes: installed\nstate: ${dir}`);
     const load = (env = {}, flags = {}) => must(loadConfig({ flags, env, file }));
     const env = { HEDGEROW_INSTALLED_ROUTES: 'vxlan' };
-    must(keepRecordedRoutes(dir, {}));
+    must(saveRecordedRoutes(dir, {}));
     expect(load().config.routes).toBe('host-gw');
     expect(load(env)).toMatchObject({ config: { routes: 'vxlan' }, warnings: [] });
-    must(keepRecordedRoutes(dir, env));
+    must(saveRecordedRoutes(dir, env));
     expect(load().config.routes).toBe('vxlan');
     expect(load(env, { routes: 'host-gw' }).config.routes).toBe('host-gw');
   });
@@ -104,7 +104,7 @@ test('configured durations become tuning values in milliseconds', () => {
 });
 
 test('the displayed defaults match those of core and of the schema', () => {
-  const told = Object.fromEntries(allOptions.map((option) => [option.key, defaultOf(option)]));
+  const told = Object.fromEntries(allOptions.map((option) => [option.key, defaultText(option)]));
   const { heartbeatMs, reclaimMs, forgetRestMs, lowFree } = defaultTuning;
   expect(
     ['heartbeat', 'reclaim-delay', 'rest'].map((key) => parseDuration(told[key] ?? '')),

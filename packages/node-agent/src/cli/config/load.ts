@@ -11,8 +11,8 @@ import { parse } from 'yaml';
 import { fileErrorText } from '../../support/fileErrorText.ts';
 import { readInputText } from '../../support/inputFile.ts';
 import { suggest } from '../../support/suggest.ts';
-import { installedVariable, recordedRoutes } from './installedRoutes.ts';
-import { allOptions, type Config, type OptionSpec, variableOf } from './options.ts';
+import { installedRoutesVariable, recordedRoutes } from './installedRoutes.ts';
+import { allOptions, type Config, envVariableName, type OptionSpec } from './options.ts';
 import { defaultConfigFile, upConfigFile } from './places.ts';
 import { fileSchema, toConfig } from './schema.ts';
 import { canonicalValue } from './values.ts';
@@ -35,35 +35,35 @@ interface LoadedConfig {
 }
 
 /** These variables are known, although they set no option. */
-const otherVariables = ['HEDGEROW_CONFIG', 'HEDGEROW_TOKEN', installedVariable];
+const otherVariables = ['HEDGEROW_CONFIG', 'HEDGEROW_TOKEN', installedRoutesVariable];
 
-type Raw = Record<string, unknown>;
+type RawValues = Record<string, unknown>;
 
 /** An option's value as the user typed it, and the source that it came from. */
-interface Typed {
+interface SourcedValue {
   readonly value: unknown;
-  readonly place: string;
+  readonly source: string;
 }
 
 /** Reads and merges the sources. Refusals: `config`. */
 export function loadConfig(sources: ConfigSources): Result<LoadedConfig> {
-  const named = sources.file ?? sources.env.HEDGEROW_CONFIG;
-  const file = readFileConfig(named ?? defaultConfigFile, named !== undefined);
+  const explicitFile = sources.file ?? sources.env.HEDGEROW_CONFIG;
+  const file = readFileConfig(explicitFile ?? defaultConfigFile, explicitFile !== undefined);
   if (!file.ok) return file;
-  const isDefault = (named ?? defaultConfigFile) === defaultConfigFile;
+  const isDefault = (explicitFile ?? defaultConfigFile) === defaultConfigFile;
   const stored = isDefault ? readFileConfig(upConfigFile, false) : ok({});
   if (!stored.ok) return stored;
   const environment = readEnvironment(sources.env);
   const layers = [
     readLayer(stored.value, (key) => `${key} in ${upConfigFile}`),
-    readLayer(file.value, (key) => `${key} in ${named ?? defaultConfigFile}`),
-    readLayer(environment.values, variableOf),
+    readLayer(file.value, (key) => `${key} in ${explicitFile ?? defaultConfigFile}`),
+    readLayer(environment.values, envVariableName),
     readLayer(sources.flags, (key) => `--${key}`),
   ];
-  const merged = new Map<string, Typed>();
+  const merged = new Map<string, SourcedValue>();
   for (const layer of layers) {
     if (!layer.ok) return layer;
-    for (const [key, typed] of layer.value) merged.set(key, typed);
+    for (const [key, entry] of layer.value) merged.set(key, entry);
   }
   const isInstalled = merged.get('routes')?.value === 'installed';
   if (isInstalled) merged.delete('routes');
@@ -83,35 +83,38 @@ function withInstalledRoutes(config: Config, env: ConfigSources['env']): Config 
  * values to two names of the same option.
  */
 function readLayer(
-  values: Readonly<Raw>,
-  placeOf: (key: string) => string,
-): Result<ReadonlyMap<string, Typed>> {
-  const layer = new Map<string, Typed>();
-  const meaning = (value: unknown): unknown => parseDuration(String(value)) ?? value;
+  values: Readonly<RawValues>,
+  describeSource: (key: string) => string,
+): Result<ReadonlyMap<string, SourcedValue>> {
+  const layer = new Map<string, SourcedValue>();
+  const normalize = (value: unknown): unknown => parseDuration(String(value)) ?? value;
   for (const { key, sameAs = key } of allOptions) {
     const value = values[key];
     if (value === undefined) continue;
     if (/hedgerow\d+-h[A-Z][\w-]{16}/.test(JSON.stringify(value))) {
       const advice = 'Save it in a file, and pass the path to --token-file or --rejoin.';
-      return refuse('config', `${placeOf(key)} does not take a join token. ${advice}`);
+      return refuse('config', `${describeSource(key)} does not take a join token. ${advice}`);
     }
     const other = layer.get(sameAs);
-    if (other !== undefined && meaning(other.value) !== meaning(value)) {
-      const both = `${other.place} (${other.value}) and ${placeOf(key)} (${value})`;
-      return refuse('config', `${both} conflict: they are two names of one option. Remove one.`);
+    if (other !== undefined && normalize(other.value) !== normalize(value)) {
+      const conflictText = `${other.source} (${other.value}) and ${describeSource(key)} (${value})`;
+      return refuse(
+        'config',
+        `${conflictText} conflict: they are two names of one option. Remove one.`,
+      );
     }
-    layer.set(sameAs, { value, place: placeOf(key) });
+    layer.set(sameAs, { value, source: describeSource(key) });
   }
   return ok(layer);
 }
 
 /** Parses the text of a configuration file into values by option key. Refusals: `config`. */
-export function parseConfigFile(text: string, path: string): Result<Raw> {
+export function parseConfigFile(text: string, path: string): Result<RawValues> {
   // Replace bare CRs, which the parser does not take for line ends, so that a first comment cannot hide the whole file.
   // Also replace the no-break spaces of text that was copied from a web page.
   const yaml = text.replace(/\r(?!\n)/g, '\n').replace(/(?<=^\s*-?|:)\u00a0/gm, ' ');
   let data: unknown;
-  let literal: Raw;
+  let literal: RawValues;
   try {
     data = parse(yaml);
     // Also parse with the failsafe schema, which has only strings. As numbers, `zone: 01` and `name: 1.10` lose digits.
@@ -128,29 +131,30 @@ export function parseConfigFile(text: string, path: string): Result<Raw> {
       `${path} must contain "key: value" lines, such as "run: /run/hedgerow".`,
     );
   }
-  const raw: Raw = {};
+  const raw: RawValues = {};
   for (const [key, value] of Object.entries(data)) {
-    const option = allOptions.find((spec) => plain(spec.key) === plain(key));
+    const option = allOptions.find((spec) => normalizeKey(spec.key) === normalizeKey(key));
     if (option === undefined) return { ok: false, error: unknownKey(key, path) };
     if (value === null) continue;
     if (option.key in raw) return refuse('config', `${path} sets ${option.key} twice. Remove one.`);
-    const typed = option.kind === 'count' ? value : (literal[key] ?? value);
-    raw[option.key] = option.kind === 'list' && typeof typed === 'string' ? [typed] : typed;
+    const rawValue = option.kind === 'count' ? value : (literal[key] ?? value);
+    raw[option.key] =
+      option.kind === 'list' && typeof rawValue === 'string' ? [rawValue] : rawValue;
   }
   return ok(raw);
 }
 
 /** Normalizes an option's key, so that `log-level`, `log_level` and `logLevel` are the same. */
-function plain(key: string): string {
+function normalizeKey(key: string): string {
   return key.toLowerCase().replace(/[-_]/g, '');
 }
 
-/** The values in a file by option key. Only a file that the user has `named` must exist. */
-export function readFileConfig(path: string, named: boolean): Result<Raw> {
+/** The values in a file by option key. Only a file that the user has `mustExist` must exist. */
+export function readFileConfig(path: string, mustExist: boolean): Result<RawValues> {
   try {
     return parseConfigFile(readInputText(path, 'configuration file'), path);
   } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === 'ENOENT' && !named) return ok({});
+    if ((error as NodeJS.ErrnoException).code === 'ENOENT' && !mustExist) return ok({});
     const why = fileErrorText(error);
     return refuse('config', `Cannot read the configuration file ${path}: ${why}.`);
   }
@@ -164,11 +168,11 @@ function unknownKey(key: string, path: string): Refusal {
 }
 
 function readEnvironment(env: ConfigSources['env']): {
-  readonly values: Raw;
+  readonly values: RawValues;
   readonly warnings: readonly string[];
 } {
-  const byVariable = new Map(allOptions.map((spec) => [variableOf(spec.key), spec]));
-  const values: Raw = {};
+  const byVariable = new Map(allOptions.map((spec) => [envVariableName(spec.key), spec]));
+  const values: RawValues = {};
   const warnings: string[] = [];
   for (const [variable, text] of Object.entries(env)) {
     if (!variable.startsWith('HEDGEROW_') || otherVariables.includes(variable)) continue;
@@ -180,7 +184,7 @@ function readEnvironment(env: ConfigSources['env']): {
       warnings.push(`Ignored ${variable}: no option has that name.${hint}`);
       continue;
     }
-    values[option.key] = option.kind === 'list' ? entriesOf(option, text) : text;
+    values[option.key] = option.kind === 'list' ? splitEnvList(option, text) : text;
   }
   return { values, warnings };
 }
@@ -193,7 +197,7 @@ function lower(text: string): string {
  * Splits a list of pools at each space that precedes `NAME=` and does not follow a comma. The text of other list
  * options stays whole, because all lists are split at commas later.
  */
-function entriesOf({ separator }: OptionSpec, text: string): readonly string[] {
+function splitEnvList({ separator }: OptionSpec, text: string): readonly string[] {
   if (separator === undefined) return /[^\s,]/.test(text) ? [text] : [];
   return text
     .trim()
@@ -201,19 +205,19 @@ function entriesOf({ separator }: OptionSpec, text: string): readonly string[] {
     .filter((entry) => entry !== '');
 }
 
-function validate(merged: ReadonlyMap<string, Typed>): Result<Config> {
-  const values: Raw = {};
+function validate(merged: ReadonlyMap<string, SourcedValue>): Result<Config> {
+  const values: RawValues = {};
   for (const option of allOptions) {
-    const typed = merged.get(option.key);
-    if (typed) values[option.key] = canonicalValue(option, typed.value, values['listen']);
+    const entry = merged.get(option.key);
+    if (entry) values[option.key] = canonicalValue(option, entry.value, values['listen']);
   }
   // Use `jitless`, because generating a parser costs zod more than it saves in one call.
   const parsed = fileSchema.safeParse(values, { error: issueText, jitless: true });
   if (parsed.success) return ok(toConfig(parsed.data));
   const lines = parsed.error.issues.map(({ path, message }) => {
     const key = String(path[0] ?? '');
-    const value = path.reduce<unknown>((at, step) => (at as Raw)?.[String(step)], values);
-    return `${merged.get(key)?.place ?? key}: ${message} (got ${JSON.stringify(value)}).`;
+    const value = path.reduce<unknown>((at, step) => (at as RawValues)?.[String(step)], values);
+    return `${merged.get(key)?.source ?? key}: ${message} (got ${JSON.stringify(value)}).`;
   });
   return refuse('config', lines.join('\n'));
 }

@@ -24,9 +24,16 @@ import { defaultListen } from '../../transport/agentAddress.ts';
 import { defaultStateDir } from './places.ts';
 import * as types from './values.ts';
 
-/** The agent's options that have the same name in `Config`, and have a default. `Optional` lists those without one. */
-type Defaulted = 'listen' | 'advertise' | 'name' | 'zone' | 'routes' | 'leakCollection' | 'tuning';
-type Optional =
+/** The agent's options that have the same name in `Config`, and have a default. `OptionalKey` lists those without one. */
+type DefaultedKey =
+  | 'listen'
+  | 'advertise'
+  | 'name'
+  | 'zone'
+  | 'routes'
+  | 'leakCollection'
+  | 'tuning';
+type OptionalKey =
   | 'preserveSource'
   | 'forwarding'
   | 'dns'
@@ -37,8 +44,8 @@ type Optional =
 
 /** All options, with defaults filled in. An empty string or list leaves the choice to the agent. */
 export interface Config
-  extends Required<Pick<AgentOptions, Defaulted>>,
-    Pick<AgentOptions, Optional | keyof typeof routingLimits> {
+  extends Required<Pick<AgentOptions, DefaultedKey>>,
+    Pick<AgentOptions, OptionalKey | keyof typeof routingLimits> {
   readonly state: string;
   readonly run: string;
   readonly logLevel: types.LogLevel;
@@ -68,7 +75,7 @@ interface NewCluster {
  * Ties an option to one field of `Group`, so that the compiler checks the option's value type and default against that
  * field. A list option is empty by default.
  */
-type Target<Group, Path extends string = ''> = {
+type FieldBinding<Group, Path extends string = ''> = {
   [Name in keyof Group & string]: types.ValueType<Group[Name]> & {
     readonly field: `${Path}${Name}`;
     readonly default?: Group[Name];
@@ -85,7 +92,11 @@ export type OptionSpec = {
   readonly sameAs?: string;
   /** The option of `createAgent` that gets the value. `tuning` is passed as a whole. */
   readonly agent?: keyof AgentOptions;
-} & (Target<Config> | Target<NewCluster, 'newCluster.'> | Target<Tuning, 'tuning.'>);
+} & (
+  | FieldBinding<Config>
+  | FieldBinding<NewCluster, 'newCluster.'>
+  | FieldBinding<Tuning, 'tuning.'>
+);
 
 const maxHostName = 253;
 
@@ -135,14 +146,14 @@ export const initOptions: readonly OptionSpec[] = [
   },
   {
     key: 'cluster',
-    ...types.single('name', z.string()),
+    ...types.singleValueType('name', z.string()),
     help: 'display name of the cluster',
     default: 'hedgerow',
     field: 'newCluster.cluster',
   },
   {
     key: 'founders',
-    ...types.single('file', z.string()),
+    ...types.singleValueType('file', z.string()),
     help: 'the founding hosts and their initial space, as a YAML list of {member, prefixes: [{pool, prefix}]}',
     otherwise: 'this host alone',
     field: 'newCluster.founders',
@@ -176,7 +187,7 @@ export const nodeOptions: readonly OptionSpec[] = [
   },
   {
     key: 'advertise',
-    ...types.announced('multiaddr', types.multiaddr),
+    ...types.announcedList('multiaddr', types.multiaddr),
     help: 'address that other hosts connect to and tokens contain, as HOST:PORT or a multiaddr (repeatable)',
     otherwise: 'every routable address of this host',
     field: 'advertise',
@@ -201,7 +212,7 @@ export const nodeOptions: readonly OptionSpec[] = [
   },
   {
     key: 'node-address',
-    ...types.announced('address', types.address),
+    ...types.announcedList('address', types.address),
     help: 'address of this host that other hosts use as the next hop to its containers (repeatable)',
     otherwise: 'with a tunnel, the advertised address; otherwise detected from the interfaces',
     field: 'nodeAddress',
@@ -220,8 +231,8 @@ export const daemonOptions: readonly OptionSpec[] = [
   },
   {
     key: 'routes',
-    ...types.single('mode', z.enum(routeModes)),
-    spelling: (text) => (types.truthOf(text) === false ? 'none' : text.toLowerCase()),
+    ...types.singleValueType('mode', z.enum(routeModes)),
+    normalize: (text) => (types.parseBoolean(text) === false ? 'none' : text.toLowerCase()),
     help: 'how containers of other hosts are reached: none, host-gw (routes on one link), vxlan (an unencrypted tunnel across subnets), wireguard (an encrypted tunnel), or export (a kernel table for a BGP daemon)',
     default: 'none',
     field: 'routes',
@@ -309,7 +320,7 @@ export const daemonOptions: readonly OptionSpec[] = [
     key: 'ui',
     ...types.listener,
     // Add a host to a bare port, because the agent prints the URL of the live map.
-    spelling: (text) => types.listener.spelling?.(text)?.replace(/^:(?=\d+$)/, '0.0.0.0:'),
+    normalize: (text) => types.listener.normalize?.(text)?.replace(/^:(?=\d+$)/, '0.0.0.0:'),
     help: 'serve the live map on this address (such as 127.0.0.1:4711), or off; the agent logs its secret URL',
     field: 'ui',
   },
@@ -353,8 +364,8 @@ export const daemonOptions: readonly OptionSpec[] = [
   },
   {
     key: 'rejoin',
-    ...types.single('file', z.string()),
-    spelling: types.unlessOff,
+    ...types.singleValueType('file', z.string()),
+    normalize: types.unlessOff,
     help: 'if this host is forgotten, rejoin with the token in this file once its containers have stopped',
     field: 'rejoin',
   },
@@ -367,22 +378,22 @@ export const daemonOptions: readonly OptionSpec[] = [
   },
   {
     key: 'heartbeat',
-    ...types.time,
+    ...types.durationType,
     help: 'interval between heartbeats to the guardians of this host',
     otherwise: durationText(defaultTuning.heartbeatMs),
     field: 'tuning.heartbeatMs',
   },
   {
     key: 'reclaim-delay',
-    ...types.time,
+    ...types.durationType,
     help: 'how long a host may be unreachable before other hosts reclaim its reserve',
     otherwise: durationText(defaultTuning.reclaimMs),
     field: 'tuning.reclaimMs',
   },
   {
     key: 'forget-after',
-    ...types.time,
-    spelling: types.unlessOff,
+    ...types.durationType,
+    normalize: types.unlessOff,
     help: 'stop allocating after this long without a quorum; on an operator host, also forget hosts that have been unreachable for this long, which is unsafe if they still run containers',
     otherwise: 'off',
     field: 'forgetAfterMs',
@@ -412,7 +423,7 @@ export const daemonOptions: readonly OptionSpec[] = [
   },
   {
     key: 'checkpoint-interval',
-    ...types.time,
+    ...types.durationType,
     help: 'the shortest time between two checkpoints; at least 1s',
     otherwise: durationText(checkpointTuning({}).checkpointMs),
     field: 'tuning.checkpointMs',
@@ -428,12 +439,12 @@ export const allOptions: readonly OptionSpec[] = [
 ];
 
 /** The environment variable of an option. */
-export function variableOf(key: string): string {
+export function envVariableName(key: string): string {
   return `HEDGEROW_${key.toUpperCase().replaceAll('-', '_')}`;
 }
 
 /** The default of an option as help texts show it, if it has one: `/run/hedgerow`, `60s`. */
-export function defaultOf({ default: value, otherwise }: OptionSpec): string | undefined {
+export function defaultText({ default: value, otherwise }: OptionSpec): string | undefined {
   const text = Array.isArray(value) ? value.join(', ') : String(value ?? '');
   return otherwise ?? (text === '' || value === false ? undefined : text);
 }

@@ -7,11 +7,11 @@ import { allOptions, type Config, type OptionSpec } from './options.ts';
 
 type Values = Record<string, unknown>;
 
-const rows = allOptions.filter(({ sameAs }) => sameAs === undefined);
+const primaryOptions = allOptions.filter(({ sameAs }) => sameAs === undefined);
 
-function schemaOf(row: OptionSpec): z.ZodType {
-  const schema: z.ZodType = row.schema;
-  const value = row.default ?? (row.kind === 'list' ? [] : undefined);
+function schemaOf(option: OptionSpec): z.ZodType {
+  const schema: z.ZodType = option.schema;
+  const value = option.default ?? (option.kind === 'list' ? [] : undefined);
   return value === undefined ? schema.optional() : schema.default(value);
 }
 
@@ -19,18 +19,18 @@ function schemaOf(row: OptionSpec): z.ZodType {
  * The schema of all options, by their keys in the configuration file. Unknown keys are refused before it is applied.
  */
 export const fileSchema: z.ZodType<Values> = z
-  .strictObject(Object.fromEntries(rows.map((row) => [row.key, schemaOf(row)])))
+  .strictObject(Object.fromEntries(primaryOptions.map((option) => [option.key, schemaOf(option)])))
   .superRefine((file, context) => {
-    for (const { key, message } of clashesOf(file)) {
+    for (const { key, message } of findConflicts(file)) {
       context.addIssue({ code: 'custom', path: [key], message });
     }
   });
 
 /** Puts each value that `fileSchema` yields into its field. */
 export function toConfig(file: Values): Config {
-  const off = { http: undefined, ui: undefined, rejoin: undefined };
-  const config: Values = { ...off, newCluster: {}, tuning: {} };
-  for (const { key, field } of rows) {
+  const disabledByDefault = { http: undefined, ui: undefined, rejoin: undefined };
+  const config: Values = { ...disabledByDefault, newCluster: {}, tuning: {} };
+  for (const { key, field } of primaryOptions) {
     if (file[key] === undefined) continue;
     const [outer = '', inner] = field.split('.');
     if (inner === undefined) config[outer] = file[key];
@@ -41,7 +41,7 @@ export function toConfig(file: Values): Config {
 
 /** The options of `createAgent`. Empty values are left to the agent's defaults. */
 export function toAgentOptions(config: Config): AgentOptions {
-  const entries = rows.flatMap(({ field, agent }): unknown[][] => {
+  const entries = primaryOptions.flatMap(({ field, agent }): unknown[][] => {
     const value = config[field as keyof Config] ?? '';
     if (agent === 'offlineBlocks' && value === 'auto') return [['autoOfflineBlocks', true]];
     const isEmpty = value === '' || (Array.isArray(value) && value.length === 0);
@@ -51,23 +51,23 @@ export function toAgentOptions(config: Config): AgentOptions {
 }
 
 /** The options that constrain each other. Times are in milliseconds. */
-type Related = Partial<
+type RelatedOptions = Partial<
   Record<'heartbeat' | 'reclaim-delay' | 'forget-after' | 'low-free' | 'high-free', number>
 >;
 
 /** A conflict between two options, reported for the first of them that is set. */
-interface Clash {
-  readonly key: keyof Related;
+interface OptionConflict {
+  readonly key: keyof RelatedOptions;
   readonly message: string;
 }
 
-function clashesOf(options: Related): readonly Clash[] {
+function findConflicts(options: RelatedOptions): readonly OptionConflict[] {
   const { heartbeatMs, reclaimMs, lowFree, highFree } = defaultTuning;
   const { heartbeat = heartbeatMs, 'reclaim-delay': delay = reclaimMs } = options;
   const { 'low-free': low = lowFree, 'high-free': high = highFree } = options;
-  const clashes: Clash[] = [];
+  const conflicts: OptionConflict[] = [];
   if (delay < silentHeartbeats * heartbeat) {
-    clashes.push({
+    conflicts.push({
       key: options['reclaim-delay'] === undefined ? 'heartbeat' : 'reclaim-delay',
       message:
         `a reclaim delay of ${delay / 1000}s is less than ${silentHeartbeats} heartbeats of ` +
@@ -75,14 +75,14 @@ function clashesOf(options: Related): readonly Clash[] {
     });
   }
   const tooShort = forgetAfterProblem(options['forget-after'], heartbeat);
-  if (tooShort !== undefined) clashes.push({ key: 'forget-after', message: tooShort });
+  if (tooShort !== undefined) conflicts.push({ key: 'forget-after', message: tooShort });
   if (low > high) {
-    clashes.push({
+    conflicts.push({
       key: options['low-free'] === undefined ? 'high-free' : 'low-free',
       message:
         `low-free must not exceed high-free: the host would endlessly open blocks below ${low} free addresses ` +
         `and close them above ${high}`,
     });
   }
-  return clashes;
+  return conflicts;
 }

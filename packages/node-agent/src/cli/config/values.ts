@@ -15,7 +15,7 @@ export interface ValueType<T> {
   readonly value?: string;
   readonly schema: z.ZodType<T>;
   /** Rewrites a string for the schema. Undefined turns the option off. */
-  readonly spelling?: (text: string) => string | undefined;
+  readonly normalize?: (text: string) => string | undefined;
   /** The separator between the entries of a list in an environment variable. Default: a comma. */
   readonly separator?: string;
 }
@@ -32,11 +32,11 @@ const agentPort = '4710';
 const minHoldDownMs = 4_000;
 
 /** The longest path of a run directory. With `/api.sock` and a NUL, it must fit a socket's 108 bytes (unix(7)). */
-const maxRunBytes = 107 - '/api.sock'.length;
+const maxRunDirBytes = 107 - '/api.sock'.length;
 
 function tooLongText({ input }: { readonly input?: unknown }): string {
   const length = Buffer.byteLength(String(input));
-  return `is ${length} bytes long, and the limit is ${maxRunBytes} because the run directory contains the agent's Unix socket. Choose a shorter path`;
+  return `is ${length} bytes long, and the limit is ${maxRunDirBytes} because the run directory contains the agent's Unix socket. Choose a shorter path`;
 }
 
 function isMultiaddr(text: string): boolean {
@@ -80,7 +80,7 @@ const duration = z.string('must be a duration, such as 5s').transform((text, con
 });
 
 /** Returns the type of an option that takes one string. `value` is its placeholder in help texts. */
-export function single<T>(value: string, schema: z.ZodType<T>): ValueType<T> {
+export function singleValueType<T>(value: string, schema: z.ZodType<T>): ValueType<T> {
   return { kind: 'text', value, schema };
 }
 
@@ -104,21 +104,21 @@ export function countOrAuto(max: number): ValueType<number | 'auto'> {
 /** A name of at most `max` characters. */
 export function label(value: string, max: number): ValueType<string> {
   const problem = `must be at most ${max} letters, digits, ".", "_" or "-"`;
-  return single(value, z.string().regex(new RegExp(`^[\\w.-]{0,${max}}$`), problem));
+  return singleValueType(value, z.string().regex(new RegExp(`^[\\w.-]{0,${max}}$`), problem));
 }
 
 /** A list that this node announces. Other members reject one with more than 64 entries. */
-export function announced(value: string, entry: z.ZodType<string>): ValueType<string[]> {
+export function announcedList(value: string, entry: z.ZodType<string>): ValueType<string[]> {
   return list(value, z.array(entry).max(64, 'must have at most 64 entries'));
 }
 
-export const stateDirectory: ValueType<string> = single('dir', directory);
-export const runDirectory: ValueType<string> = single(
+export const stateDirectory: ValueType<string> = singleValueType('dir', directory);
+export const runDirectory: ValueType<string> = singleValueType(
   'dir',
-  directory.refine((path) => Buffer.byteLength(path) <= maxRunBytes, { error: tooLongText }),
+  directory.refine((path) => Buffer.byteLength(path) <= maxRunDirBytes, { error: tooLongText }),
 );
-export const time: ValueType<number> = single('time', duration);
-export const holdDown: ValueType<number> = single(
+export const durationType: ValueType<number> = singleValueType('time', duration);
+export const holdDown: ValueType<number> = singleValueType(
   'time',
   duration.refine(
     (ms) => ms >= minHoldDownMs,
@@ -126,59 +126,59 @@ export const holdDown: ValueType<number> = single(
   ),
 );
 export const listener: ValueType<string> = {
-  ...single('host:port', endpoint),
-  spelling: endpointOf,
+  ...singleValueType('host:port', endpoint),
+  normalize: normalizeEndpoint,
 };
 export const onOff: ValueType<'on' | 'off'> = {
-  ...single('mode', z.enum(['on', 'off'])),
-  spelling: onOrOff,
+  ...singleValueType('mode', z.enum(['on', 'off'])),
+  normalize: onOrOff,
 };
 export const forwarding: ValueType<'on' | 'accept' | 'off'> = {
-  ...single('mode', z.enum(['on', 'accept', 'off'])),
-  spelling: onOrOff,
+  ...singleValueType('mode', z.enum(['on', 'accept', 'off'])),
+  normalize: onOrOff,
 };
 export const logLevel: ValueType<LogLevel> = {
-  ...single('level', z.enum(['debug', 'info', 'warn', 'error', 'silent'])),
-  spelling: (text) =>
+  ...singleValueType('level', z.enum(['debug', 'info', 'warn', 'error', 'silent'])),
+  normalize: (text) =>
     unlessOff(text)
       ?.toLowerCase()
       .replace(/(?<=^warn)ing$/, '') ?? 'silent',
 };
 
 /** True for `true`, `yes`, `on` and the like, false for their opposites, undefined for anything else. */
-export function truthOf(value: unknown): boolean | undefined {
+export function parseBoolean(value: unknown): boolean | undefined {
   const text = typeof value === 'object' ? '' : String(value).trim();
   if (/^(1|true|yes|on|enabled?)$/i.test(text)) return true;
   return /^(0|false|no|off|none|disabled?)$/i.test(text) ? false : undefined;
 }
 
 function onOrOff(text: string): string {
-  const isOn = truthOf(text);
+  const isOn = parseBoolean(text);
   return isOn === undefined ? text : isOn ? 'on' : 'off';
 }
 
 /** Returns the text, or undefined if it is a word such as `off`, which turns the option off. */
 export function unlessOff(text: string): string | undefined {
-  return truthOf(text) === false && text !== '0' ? undefined : text;
+  return parseBoolean(text) === false && text !== '0' ? undefined : text;
 }
 
-type Keyed = ValueType<unknown> & { readonly key: string };
+type KeyedValueType = ValueType<unknown> & { readonly key: string };
 
 /**
  * Converts an option's value to its canonical form. `listen` is the canonical value of the option `listen`, which
  * supplies the default port for `advertise`.
  */
-export function canonicalValue(option: Keyed, value: unknown, listen: unknown): unknown {
-  const { kind, spelling } = option;
-  if (kind === 'switch') return truthOf(value) ?? value;
+export function canonicalValue(option: KeyedValueType, value: unknown, listen: unknown): unknown {
+  const { kind, normalize } = option;
+  if (kind === 'switch') return parseBoolean(value) ?? value;
   if (kind === 'list') return Array.isArray(value) ? canonicalList(option, value, listen) : value;
   if (typeof value !== 'string') return value;
   if (kind === 'count') return /^\s*\d+\s*$/.test(value) ? Number(value) : value;
-  return spelling === undefined ? value : spelling(value.trim());
+  return normalize === undefined ? value : normalize(value.trim());
 }
 
 function canonicalList(
-  { key, separator }: Keyed,
+  { key, separator }: KeyedValueType,
   entries: readonly unknown[],
   listen: unknown,
 ): readonly unknown[] {
@@ -195,7 +195,7 @@ function canonicalList(
   });
 }
 
-function endpointOf(text: string): string | undefined {
+function normalizeEndpoint(text: string): string | undefined {
   if (text === '' || unlessOff(text) === undefined) return undefined;
   return text.replace(/^http:\/\/(.*?)\/?$/i, '$1');
 }
@@ -212,11 +212,11 @@ function listenAddresses(text: string): readonly string[] {
  * may or may not be a port.
  */
 function multiaddrOf(text: string, defaultPort: string): string {
-  const [, inBrackets, bare, port] =
+  const [, bracketedHost, bareHost, port] =
     /^(?:tcp:\/\/)?(?:\[([^\]]+)\]|([\w.-]+))(?::(\d+))?$/.exec(text) ?? [];
-  const host = inBrackets ?? bare ?? '';
+  const host = bracketedHost ?? bareHost ?? '';
   const address = parseAddress(host);
   if (address.ok) return `/ip${address.value.family}/${host}/tcp/${port ?? defaultPort}`;
-  const isName = bare !== undefined && /[a-z][^.]*\.?$/i.test(bare);
+  const isName = bareHost !== undefined && /[a-z][^.]*\.?$/i.test(bareHost);
   return isName && port !== undefined ? `/dns/${host}/tcp/${port}` : text;
 }

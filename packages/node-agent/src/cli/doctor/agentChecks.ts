@@ -6,7 +6,7 @@ import type { Status } from '../../contract/status.ts';
 import { familyOf } from '../../support/addresses.ts';
 import { plural, timeText } from '../../support/text.ts';
 import type { AgentFacts, DirectoryFacts, Facts } from './facts.ts';
-import { type Finding, fault, fine, reported, skipped } from './findings.ts';
+import { type Finding, fault, okFinding, skipped, toFinding } from './findings.ts';
 
 /** `doctor` reports a disk with fewer free bytes than this, because a busy node would fill it within hours. */
 const minFreeBytes = 100 * 1024 * 1024;
@@ -18,7 +18,7 @@ const minFreeShare = 0.1;
 const maxSkewMs = 30_000;
 
 /** Waiting codes that other checks report. */
-const elsewhere: ReadonlySet<string> = new Set([
+const codesCheckedElsewhere: ReadonlySet<string> = new Set([
   'connection',
   'route',
   'route-refused',
@@ -30,30 +30,30 @@ const elsewhere: ReadonlySet<string> = new Set([
 export function checkAgent({ agent, run, version }: Facts): readonly Finding[] {
   const { status } = agent;
   if (status === undefined) {
-    const down = { hasRunDirectory: run.isThere, canAllocate: agent.canAllocate === true };
+    const downDetails = { hasRunDirectory: run.exists, canAllocate: agent.canAllocate === true };
     if (agent.startCommand !== undefined)
-      return [fault('agent-down', 'stopped', { command: agent.startCommand, ...down })];
+      return [fault('agent-down', 'stopped', { command: agent.startCommand, ...downDetails })];
     const detail = agent.problem ?? 'The agent is not responding.';
-    return [fault('agent-down', 'no-answer', { detail, ...down })];
+    return [fault('agent-down', 'no-answer', { detail, ...downDetails })];
   }
   const hasOnlyNames = status.sharedNames !== undefined && status.pools.length === 0;
   const slow = noticesOf(status).host.filter(({ code }) => code === 'slow');
-  const troubles = [
-    ...outages(status, agent),
+  const faults = [
+    ...allocationFaults(status, agent),
     ...(status.state === 'isolated' && !hasOnlyNames ? [fault('peer', 'isolated', {})] : []),
-    ...heldSpace(status, agent),
-    ...status.alarms.map((alarm) => reported('problem', alarm)),
-    ...status.waiting.filter(({ code }) => !elsewhere.has(code)).map(waitingFinding),
-    ...slow.map((each) => reported('warning', each)),
+    ...unreachableSpaceFaults(status, agent),
+    ...status.alarms.map((alarm) => toFinding('problem', alarm)),
+    ...status.waiting.filter(({ code }) => !codesCheckedElsewhere.has(code)).map(waitingFinding),
+    ...slow.map((each) => toFinding('warning', each)),
   ];
   if (status.version !== version) {
-    troubles.push(fault('version', 'agent', { version: status.version, ownVersion: version }));
+    faults.push(fault('version', 'agent', { version: status.version, ownVersion: version }));
   }
-  const well = fine(`${status.name} is ${status.state}, up ${timeText(status.upMs)}`);
+  const healthy = okFinding(`${status.name} is ${status.state}, up ${timeText(status.upMs)}`);
   const disabled = status.pools
     .filter((pool) => pool.disabled === true)
     .map(({ name }) => fault('pool-disabled', 'disabled', { pool: name }));
-  return [...(troubles.length > 0 ? troubles : [well]), ...disabled];
+  return [...(faults.length > 0 ? faults : [healthy]), ...disabled];
 }
 
 /**
@@ -63,7 +63,7 @@ export function checkAgent({ agent, run, version }: Facts): readonly Finding[] {
 function waitingFinding({ risk: _, ...entry }: Status['waiting'][number]): Finding {
   const risk = riskOf('waiting', entry);
   const refusesNames = entry.code === 'names' && entry.cause !== 'leaving';
-  return reported(refusesNames ? 'problem' : 'warning', {
+  return toFinding(refusesNames ? 'problem' : 'warning', {
     ...entry,
     message: `waiting: ${entry.message}`,
     ...(risk && { risk }),
@@ -71,31 +71,38 @@ function waitingFinding({ risk: _, ...entry }: Status['waiting'][number]): Findi
 }
 
 /** Checks the owner, mode and free space of the state and run directories. */
-export function checkDirectories({ config, state, run, isHalfUp }: Facts): readonly Finding[] {
-  const makers = { state: '"hedgerow up"', run: 'the agent' };
+export function checkDirectories({
+  config,
+  state,
+  run,
+  isUpUnfinished,
+}: Facts): readonly Finding[] {
+  const creators = { state: '"hedgerow up"', run: 'the agent' };
   return [
-    ...(isHalfUp ? [fault('up-unfinished', 'interrupted', {})] : []),
-    ...aboutDirectory('state directory', config.state, state, makers.state),
-    ...aboutDirectory('run directory', config.run, run, makers.run),
+    ...(isUpUnfinished ? [fault('up-unfinished', 'interrupted', {})] : []),
+    ...checkDirectory('state directory', config.state, state, creators.state),
+    ...checkDirectory('run directory', config.run, run, creators.run),
   ];
 }
 
-function aboutDirectory(
+function checkDirectory(
   what: string,
   path: string,
-  { isThere, problem: trouble, disk }: DirectoryFacts,
-  maker: string,
+  { exists, problem: directoryProblem, disk }: DirectoryFacts,
+  creator: string,
 ): readonly Finding[] {
-  if (trouble !== undefined) return [fault('directory', 'unusable', { detail: trouble })];
-  if (!isThere) return [skipped(`the ${what} ${path} does not exist yet: ${maker} will create it`)];
+  if (directoryProblem !== undefined)
+    return [fault('directory', 'unusable', { detail: directoryProblem })];
+  if (!exists)
+    return [skipped(`the ${what} ${path} does not exist yet: ${creator} will create it`)];
   const { freeBytes = minFreeBytes, freeFiles = minFreeFiles } = disk ?? {};
   const { totalBytes = Infinity, totalFiles = Infinity } = disk ?? {};
   const lacksBytes = freeBytes < Math.min(minFreeBytes, minFreeShare * totalBytes);
   const lacksFiles = freeFiles < Math.min(minFreeFiles, minFreeShare * totalFiles);
-  if (!lacksBytes && !lacksFiles) return [fine(`${what} ${path}`)];
-  const left = lacksFiles ? `${freeFiles} files` : `${freeBytes >> 20} MiB`;
+  if (!lacksBytes && !lacksFiles) return [okFinding(`${what} ${path}`)];
+  const freeText = lacksFiles ? `${freeFiles} files` : `${freeBytes >> 20} MiB`;
   const cause = freeBytes === 0 || freeFiles === 0 ? 'full' : 'nearly-full';
-  return [fault('directory', cause, { what, path, left })];
+  return [fault('directory', cause, { what, path, left: freeText })];
 }
 
 /** Checks that a running agent listens on its ports, and that they are free otherwise. */
@@ -104,39 +111,41 @@ export function checkPorts({ ports, agent }: Facts): readonly Finding[] {
     if (lacksIpv6) return skipped(`${address} is untested, because IPv6 is off on lo`);
     if (agent.status !== undefined) {
       return answers
-        ? fine(`the agent listens on ${address}`)
+        ? okFinding(`the agent listens on ${address}`)
         : fault('port', 'closed', { address });
     }
-    if (!answers) return fine(`${address} is free for the agent`);
+    if (!answers) return okFinding(`${address} is free for the agent`);
     return fault('port', 'in-use', { address });
   });
 }
 
 /** Reports members that are not connected. A connection in either direction is enough. */
-export function checkPeers({ agent, tries }: Facts): readonly Finding[] {
+export function checkPeers({ agent, dialAttempts }: Facts): readonly Finding[] {
   const others = agent.nodes?.filter(({ state }) => state !== 'here') ?? [];
-  if (agent.status === undefined && tries.length === 0) {
+  if (agent.status === undefined && dialAttempts.length === 0) {
     return [skipped('the addresses of other hosts are known only while the agent runs')];
   }
-  if (tries.length === 0) {
+  if (dialAttempts.length === 0) {
     const silent = others.filter(({ state }) => state === 'silent');
     const detail = 'it announces no address';
     if (silent.length > 0)
       return silent.map(({ name, member }) =>
         fault('peer', 'unreachable', { target: name || member, detail }),
       );
-    return [fine(others.length === 0 ? 'no other host is known' : 'all other hosts are connected')];
+    return [
+      okFinding(others.length === 0 ? 'no other host is known' : 'all other hosts are connected'),
+    ];
   }
-  return tries.map(({ name, address, problem: why }) => {
+  return dialAttempts.map(({ name, address, problem: why }) => {
     const target = name === '' ? address : `${name} at ${address}`;
     if (why !== undefined) return fault('peer', 'unreachable', { target, detail: why });
-    if (agent.status === undefined) return fine(`${target} answers`);
-    return fault('peer', 'not-connected', { target, detail: refusalOf(agent, name) });
+    if (agent.status === undefined) return okFinding(`${target} answers`);
+    return fault('peer', 'not-connected', { target, detail: lastDialError(agent, name) });
   });
 }
 
 /** Why the agent's last dial of the member with this name failed. */
-function refusalOf({ status, nodes = [] }: Facts['agent'], name: string): string | undefined {
+function lastDialError({ status, nodes = [] }: Facts['agent'], name: string): string | undefined {
   const members = nodes.filter((node) => node.name === name).map(({ member }) => member);
   const failed = status?.waiting.find(
     ({ code, args }) => code === 'connection' && members.includes(String(args?.['target'])),
@@ -148,28 +157,28 @@ function refusalOf({ status, nodes = [] }: Facts['agent'], name: string): string
 export function checkClocks({ agent }: Facts): readonly Finding[] {
   const reporting = agent.nodes?.filter(({ state, told }) => state !== 'here' && told) ?? [];
   if (reporting.length === 0) return [skipped('no other host has reported its time')];
-  const wrong = reporting.filter(({ told }) => Math.abs(told?.clockAheadMs ?? 0) > maxSkewMs);
-  if (wrong.length === 0)
-    return [fine(`the clock agrees with that of ${plural(reporting.length, 'other host')}`)];
-  const offsets = wrong.map(({ name, told }) => {
-    const ahead = told?.clockAheadMs ?? 0;
-    return `${name} is ${timeText(Math.abs(ahead))} ${ahead > 0 ? 'ahead' : 'behind'}`;
+  const skewed = reporting.filter(({ told }) => Math.abs(told?.clockAheadMs ?? 0) > maxSkewMs);
+  if (skewed.length === 0)
+    return [okFinding(`the clock agrees with that of ${plural(reporting.length, 'other host')}`)];
+  const offsets = skewed.map(({ name, told }) => {
+    const clockAheadMs = told?.clockAheadMs ?? 0;
+    return `${name} is ${timeText(Math.abs(clockAheadMs))} ${clockAheadMs > 0 ? 'ahead' : 'behind'}`;
   });
   // The majority decides which clock is wrong. This node's own clock counts too, so two hosts always tie.
-  const agreeing = reporting.length - wrong.length + 1;
-  if (wrong.length === agreeing) return [fault('clock', 'undecided', { offsets })];
-  return [fault('clock', 'skewed', { offsets, isOwn: wrong.length > agreeing })];
+  const agreeingClockCount = reporting.length - skewed.length + 1;
+  if (skewed.length === agreeingClockCount) return [fault('clock', 'undecided', { offsets })];
+  return [fault('clock', 'skewed', { offsets, isOwn: skewed.length > agreeingClockCount })];
 }
 
 /** Waiting codes under which a node opens no block. */
-const blocking: ReadonlySet<string> = new Set(['start', 'quorum', 'storage', 'leaving']);
+const blockingCodes: ReadonlySet<string> = new Set(['start', 'quorum', 'storage', 'leaving']);
 
 /** Why new containers get no address. Empty if they do. */
-function outages(status: Status, { unconfirmed }: AgentFacts): readonly Finding[] {
+function allocationFaults(status: Status, { unconfirmed }: AgentFacts): readonly Finding[] {
   const { hasOpenBlock, waiting } = status;
   const hasPlan = status.recovery !== undefined;
   if (unconfirmed === true) return [fault('no-allocation', 'unconfirmed', { hasPlan })];
-  if (hasOpenBlock === false && waiting.some(({ code }) => blocking.has(code)))
+  if (hasOpenBlock === false && waiting.some(({ code }) => blockingCodes.has(code)))
     return [fault('no-allocation', 'no-block', { hasPlan })];
   return waiting
     .filter(({ code, args }) => code === 'space' && args?.free === 0)
@@ -177,13 +186,18 @@ function outages(status: Status, { unconfirmed }: AgentFacts): readonly Finding[
 }
 
 /** Reports the space that is still owned by members that the recovery plan says to forget. */
-function heldSpace({ recovery = [] }: Status, { nodes = [] }: AgentFacts): readonly Finding[] {
-  const due = new Set(
+function unreachableSpaceFaults(
+  { recovery = [] }: Status,
+  { nodes = [] }: AgentFacts,
+): readonly Finding[] {
+  const membersToForget = new Set(
     recovery.flatMap(({ action, members }) =>
       action === 'forget' || action === 'force-forget' ? members : [],
     ),
   );
-  const holders = nodes.filter(({ member, owned }) => due.has(member) && owned.length > 0);
+  const holders = nodes.filter(
+    ({ member, owned }) => membersToForget.has(member) && owned.length > 0,
+  );
   const byPool = new Map<string, number>();
   for (const { pool, addresses } of holders.flatMap(({ owned }) => owned))
     byPool.set(pool, (byPool.get(pool) ?? 0) + addresses);
@@ -197,9 +211,9 @@ export function checkOperators({ agent: { status } }: Facts): readonly Finding[]
   if (status?.membershipWarnings === undefined) return [];
   const { membership } = noticesOf(status);
   if (membership.length > 0)
-    return membership.map((each) => reported(each.severity === 'info' ? 'ok' : 'warning', each));
+    return membership.map((each) => toFinding(each.severity === 'info' ? 'ok' : 'warning', each));
   if (status.peers.length === 0) return [];
-  return [fine('membership depends on no single host or key')];
+  return [okFinding('membership depends on no single host or key')];
 }
 
 /** Reports the warnings about pools, such as an overlap with another network of this host. */
@@ -208,21 +222,21 @@ export function checkOverlaps({ overlaps, pools }: Facts): readonly Finding[] {
   const warnings = overlaps.filter(
     ({ code }) => !code?.startsWith('dns-') && code !== 'disk-full' && code !== 'slow',
   );
-  if (warnings.length > 0) return warnings.map((each) => reported('warning', each));
+  if (warnings.length > 0) return warnings.map((each) => toFinding('warning', each));
   if (pools.length === 0) return [skipped('the pools are unknown until an agent runs')];
-  return [fine('no pool overlaps another network of this host')];
+  return [okFinding('no pool overlaps another network of this host')];
 }
 
 /** Recommends pinned offline blocks if this node has none, and `up` would turn them on for a new host with its options. */
-export function checkOfflineBlocks({ agent, isOfflineUndecided }: Facts): readonly Finding[] {
+export function checkOfflineBlocks({ agent, isPinningUnset }: Facts): readonly Finding[] {
   const { offline, peers = [], pools = [] } = agent.status ?? {};
   if (offline?.pinAwaits !== undefined)
     return [
-      reported('ok', finding('no-offline-blocks', 'awaited', { awaited: offline.pinAwaits })),
+      toFinding('ok', finding('no-offline-blocks', 'awaited', { awaited: offline.pinAwaits })),
     ];
-  if (!isOfflineUndecided || offline?.pinned !== undefined || peers.length === 0) return [];
-  if (offline !== undefined) return [reported('ok', finding('no-offline-blocks', 'unpinned', {}))];
+  if (!isPinningUnset || offline?.pinned !== undefined || peers.length === 0) return [];
+  if (offline !== undefined) return [toFinding('ok', finding('no-offline-blocks', 'unpinned', {}))];
   if (pools.every(({ prefix, blockLength }) => blockLength === (familyOf(prefix) === 4 ? 32 : 128)))
     return [];
-  return [reported('ok', finding('no-offline-blocks', 'unset', {}))];
+  return [toFinding('ok', finding('no-offline-blocks', 'unset', {}))];
 }

@@ -1,6 +1,6 @@
 /** What container runtimes need: the plugin, and a network that names it. */
 import type { Facts } from './facts.ts';
-import { type Finding, fault, fine, skipped } from './findings.ts';
+import { type Finding, fault, okFinding, skipped } from './findings.ts';
 
 function notMounted(what: string, flag: string): readonly Finding[] {
   return [
@@ -18,10 +18,10 @@ export function checkPlugin({ cni, version, runtimes }: Facts): readonly Finding
   if (cni.binDirs.length === 0) return notMounted('CNI plugin', '--bin-dir');
   if (cni.plugins.length === 0) return [fault('plugin', 'missing', { directories: cni.binDirs })];
   return cni.plugins.map((plugin) => {
-    const { path, problem: why, version: its = '' } = plugin;
+    const { path, problem: why, version: pluginVersion = '' } = plugin;
     if (why !== undefined) return fault('plugin', 'broken', { path, detail: why });
-    if (its === version) return fine(`${path}, version ${its}`);
-    return fault('version', 'plugin', { path, version: its, ownVersion: version });
+    if (pluginVersion === version) return okFinding(`${path}, version ${pluginVersion}`);
+    return fault('version', 'plugin', { path, version: pluginVersion, ownVersion: version });
   });
 }
 
@@ -49,6 +49,6 @@ export function checkNetworks({
     if (known.length > 0 && unknown.length > 0)
       return fault('network', 'unknown-pools', { path, pools: unknown, known });
     if (refusal !== undefined) return fault('network', 'refused', { path, detail: refusal });
-    return fine(path);
+    return okFinding(path);
   });
 }

@@ -26,7 +26,7 @@ function statOf(path: string): Stats | undefined {
 }
 
 /** Reads only small regular files, because a container controls what is at the path. */
-function read(path: string): string {
+function readSmallFile(path: string): string {
   const stat = statOf(path);
   try {
     return stat?.isFile() && stat.size <= maxFileBytes ? readFileSync(path, 'utf8') : '';
@@ -36,7 +36,7 @@ function read(path: string): string {
 }
 
 /** Lists the name servers in the text of a resolv.conf. */
-export function serversIn(text: string): readonly string[] {
+export function parseNameServers(text: string): readonly string[] {
   const lines = text.matchAll(/^nameserver[ \t]+([\da-f:.]+(?:%[\w.-]+)?)/gim);
   return Array.from(lines, ([, server = '']) => server).slice(0, 3);
 }
@@ -53,9 +53,11 @@ export function runningContainers(
     const allocation = seen.has(namespace) ? undefined : allocationOf(pid, allocations);
     seen.add(namespace);
     if (allocation === undefined) continue;
-    const servers = serversIn(read(`/proc/${pid}/root/etc/resolv.conf`));
-    const gateway = /^\S+\t0{8}\t(\w+)/m.exec(read(`/proc/${pid}/net/route`))?.[1];
-    const hasIpv6Gateway = /^0{32} 00 .* (?!lo$)\S+$/m.test(read(`/proc/${pid}/net/ipv6_route`));
+    const servers = parseNameServers(readSmallFile(`/proc/${pid}/root/etc/resolv.conf`));
+    const gateway = /^\S+\t0{8}\t(\w+)/m.exec(readSmallFile(`/proc/${pid}/net/route`))?.[1];
+    const hasIpv6Gateway = /^0{32} 00 .* (?!lo$)\S+$/m.test(
+      readSmallFile(`/proc/${pid}/net/ipv6_route`),
+    );
     const isInternal = gateway === undefined && !hasIpv6Gateway;
     found.unshift({ pid, allocation, servers, gateway, isInternal });
   }
@@ -68,8 +70,9 @@ function allocationOf(
   allocations: readonly AddressReport[],
 ): AddressReport | undefined {
   const links = `/proc/${pid}/root/sys/class/net`;
-  const macs = namesIn(links).map((link) => read(`${links}/${link}/address`).trim());
-  const mount = /^.* \/etc\/resolv\.conf .*$/m.exec(read(`/proc/${pid}/mountinfo`))?.[0] ?? '';
+  const macs = namesIn(links).map((link) => readSmallFile(`${links}/${link}/address`).trim());
+  const mount =
+    /^.* \/etc\/resolv\.conf .*$/m.exec(readSmallFile(`/proc/${pid}/mountinfo`))?.[0] ?? '';
   return allocations.find(({ network, container }) =>
     network === 'docker'
       ? macs.includes(container.replaceAll('-', ':'))

@@ -43,7 +43,7 @@ const network: NetworkFacts = {
   missing: [],
 };
 const bridged: NetworkFacts = { ...network, bridge: 'cni0' };
-const directory = { isThere: true, disk: { freeBytes: 10 ** 10, freeFiles: 10 ** 6 } };
+const directory = { exists: true, disk: { freeBytes: 10 ** 10, freeFiles: 10 ** 6 } };
 
 /** A host on which all is well. */
 const well: Facts = {
@@ -54,12 +54,12 @@ const well: Facts = {
   run: directory,
   pools: [pool],
   overlaps: [],
-  switches: { 'net.ipv4.ip_forward': '1', 'net.ipv6.conf.all.forwarding': '1' },
+  sysctls: { 'net.ipv4.ip_forward': '1', 'net.ipv6.conf.all.forwarding': '1' },
   firewall: [],
   routes: { count: 3 },
   probes: [{ name: 'birch', mode: 'host-gw', addresses: ['10.0.1.2'], answered: ['10.0.1.2'] }],
   ports: [{ address: '/ip4/0.0.0.0/tcp/4710', answers: true }],
-  tries: [],
+  dialAttempts: [],
   kernel: [],
   cni: {
     binDirs: ['/opt/cni/bin'],
@@ -74,7 +74,7 @@ const waiting = (code: string) => ({
   status: { ...status, waiting: [{ code, message: 'for a route to 10.0.1.0/24: none' }] },
 });
 const proxied = (arp: string, delay: string) => ({
-  ...well.switches,
+  ...well.sysctls,
   'net.ipv4.conf.cni0.proxy_arp': arp,
   'net.ipv4.neigh.cni0.proxy_delay': delay,
 });
@@ -208,22 +208,22 @@ const cases: readonly (readonly [string, Partial<Facts>, RegExp])[] = [
     /^problem no container can get an address of pool six/,
   ],
   ['agent', { version: '1.1.0' }, /^warning the agent has version 1\.0\.0, .* do: restart/],
-  ['directories', { state: { isThere: true, problem: 'mode 0755' } }, /^problem mode 0755/],
+  ['directories', { state: { exists: true, problem: 'mode 0755' } }, /^problem mode 0755/],
   [
     'directories',
-    { run: { isThere: false } },
+    { run: { exists: false } },
     /^skipped the run directory \/run\/hedgerow does not exist/,
   ],
   [
     'directories',
-    { state: { isThere: true, disk: { freeBytes: 1 << 20, freeFiles: 10 ** 6 } } },
+    { state: { exists: true, disk: { freeBytes: 1 << 20, freeFiles: 10 ** 6 } } },
     /^warning .* has room for 1 MiB more .*do: free space/,
   ],
   [
     'directories',
     {
       run: {
-        isThere: true,
+        exists: true,
         disk: { freeBytes: 95 << 20, totalBytes: 96 << 20, freeFiles: 10 ** 5 },
       },
     },
@@ -233,7 +233,7 @@ const cases: readonly (readonly [string, Partial<Facts>, RegExp])[] = [
     'directories',
     {
       run: {
-        isThere: true,
+        exists: true,
         disk: { freeBytes: 9 << 20, totalBytes: 96 << 20, freeFiles: 10 ** 5 },
       },
     },
@@ -241,7 +241,7 @@ const cases: readonly (readonly [string, Partial<Facts>, RegExp])[] = [
   ],
   [
     'directories',
-    { run: { isThere: true, disk: { freeBytes: 10 ** 10, freeFiles: 0 } } },
+    { run: { exists: true, disk: { freeBytes: 10 ** 10, freeFiles: 0 } } },
     /^problem .* 0 files more/,
   ],
   ['tunnel', withTunnel(), /^ok the tunnel sends to birch at 172\.31\.0\.7 do/],
@@ -256,12 +256,16 @@ const cases: readonly (readonly [string, Partial<Facts>, RegExp])[] = [
   ['port', { agent: down }, /^problem .*4710 is in use, and no agent .*do: stop the program/],
   [
     'nodes',
-    { tries: [{ name: 'cedar', address: '192.0.2.3:4710', problem: 'nothing listens there' }] },
+    {
+      dialAttempts: [
+        { name: 'cedar', address: '192.0.2.3:4710', problem: 'nothing listens there' },
+      ],
+    },
     /^warning cedar at 192\.0\.2\.3:4710 is unreachable: nothing listens there .*firewalls/,
   ],
   [
     'nodes',
-    { tries: [{ name: 'cedar', address: 'x' }] },
+    { dialAttempts: [{ name: 'cedar', address: 'x' }] },
     /^warning .*answers, but is not connected/,
   ],
   ['nodes', { agent: down }, /^skipped/],
@@ -294,7 +298,7 @@ const cases: readonly (readonly [string, Partial<Facts>, RegExp])[] = [
   ['pools', { pools: [] }, /^skipped/],
   [
     'forwarding',
-    { switches: { ...well.switches, 'net.ipv4.ip_forward': '0' } },
+    { sysctls: { ...well.sysctls, 'net.ipv4.ip_forward': '0' } },
     /^problem this host does not forward IPv4.*do: sysctl -w net\.ipv4\.ip_forward=1/,
   ],
   [
@@ -327,7 +331,7 @@ const cases: readonly (readonly [string, Partial<Facts>, RegExp])[] = [
     { kernel: [{ part: 'blackholes', changes: ['ip rule add'], failure: 'denied' }] },
     /^warning .*denied/s,
   ],
-  ['directories', { isHalfUp: true }, /^problem .*repeat "hedgerow up"/],
+  ['directories', { isUpUnfinished: true }, /^problem .*repeat "hedgerow up"/],
   [
     'routes',
     {
@@ -351,15 +355,15 @@ const cases: readonly (readonly [string, Partial<Facts>, RegExp])[] = [
   ],
   [
     'bridges',
-    { ...withCni({ networks: [bridged] }), switches: proxied('0', '80') },
+    { ...withCni({ networks: [bridged] }), sysctls: proxied('0', '80') },
     /^problem containers on cni0 .*do: sysctl -w net\.ipv4\.conf\.cni0\.proxy_arp=1 net\.ipv4\.neigh\.cni0\.proxy_delay=0$/,
   ],
   [
     'bridges',
-    { ...withCni({ networks: [bridged] }), switches: proxied('1', '80') },
+    { ...withCni({ networks: [bridged] }), sysctls: proxied('1', '80') },
     /^warning the first packet .*do: sysctl -w net\.ipv4\.neigh\.cni0\.proxy_delay=0/,
   ],
-  ['bridges', { ...withCni({ networks: [bridged] }), switches: proxied('', '') }, /^skipped/],
+  ['bridges', { ...withCni({ networks: [bridged] }), sysctls: proxied('', '') }, /^skipped/],
   [
     'bridges',
     { ...withCni({ networks: [{ ...bridged, pools: ['six'] }] }), pools: [pool, six] },
@@ -428,7 +432,7 @@ test('every check of doctor passes on a healthy host', () => {
   const bridges = diagnose({
     ...well,
     ...withCni({ networks: [bridged] }),
-    switches: proxied('1', '0'),
+    sysctls: proxied('1', '0'),
   });
   expect(bridges.problems + bridges.warnings).toBe(0);
 });
@@ -462,8 +466,8 @@ test('doctor prints problems first', () => {
 test('doctor collapses the warnings that follow from an unreachable host', () => {
   const start = waitingFor('start', 'confirmation', { members: ['cedar'] });
   const facts = { ...well, agent: { status: { ...status, waiting: [start] } } };
-  const tries = [{ name: 'cedar', address: '192.0.2.3:4710', problem: 'no answer' }];
-  const text = doctorText(diagnose({ ...facts, tries }), { colour: false });
+  const dialAttempts = [{ name: 'cedar', address: '192.0.2.3:4710', problem: 'no answer' }];
+  const text = doctorText(diagnose({ ...facts, dialAttempts }), { colour: false });
   expect(text).toMatch(/^2 warnings\n.*cedar at .*\n.*do: .*\n.*causes 1 more warning,/);
   expect(text).not.toContain('cannot finish starting');
   expect(doctorText(diagnose(facts), { colour: false })).toContain('cannot finish starting');
@@ -471,13 +475,13 @@ test('doctor collapses the warnings that follow from an unreachable host', () =>
 
 test("doctor's collapsed warnings say how to replace a dead host, unless the recovery steps do", () => {
   const agent = { status: { ...status, state: 'isolated' as const } };
-  const tries = [{ name: 'cedar', address: '192.0.2.3:4710', problem: 'no answer' }];
-  const text = doctorText(diagnose({ ...well, agent, tries }), { colour: false });
+  const dialAttempts = [{ name: 'cedar', address: '192.0.2.3:4710', problem: 'no answer' }];
+  const text = doctorText(diagnose({ ...well, agent, dialAttempts }), { colour: false });
   expect(text).toMatch(/causes 1 more warning,.*\n +do: To replace a dead host .*"hedgerow up"/);
   const recovery = [
     { action: 'forget' as const, members: [], summary: '', commands: ['hedgerow forget cedar'] },
   ];
-  const planned = { ...diagnose({ ...well, agent, tries }), recovery };
+  const planned = { ...diagnose({ ...well, agent, dialAttempts }), recovery };
   expect(doctorText(planned, { colour: false })).not.toContain('To replace');
 });
 
@@ -534,11 +538,11 @@ test('a disabled pool is a warning', () => {
 });
 
 test('doctor advises offline blocks, unless they are configured or the pool is small', () => {
-  const text = (blockLength: number, isOfflineUndecided: boolean): string => {
+  const text = (blockLength: number, isPinningUnset: boolean): string => {
     const pools = [{ ...pool, blockLength, holdings: [], free: { committed: 1, reserve: 1 } }];
     const peers = [{ member: 'b', name: 'birch', connected: true, lastHeardMs: 1 }];
     const agent = { ...well.agent, status: { ...status, pools, peers } };
-    return doctorText(diagnose({ ...well, agent, isOfflineUndecided }), { colour: false });
+    return doctorText(diagnose({ ...well, agent, isPinningUnset }), { colour: false });
   };
   expect(text(26, true)).toContain('hedgerow up --pin-blocks on');
   expect(text(26, false) + text(32, true)).not.toContain('offline');
@@ -603,7 +607,7 @@ test('up reports the warning about an unusable runtime', () => {
 });
 
 test('an agent with only durable=only pools needs no forwarding', () => {
-  const facts = { ...well, switches: { 'net.ipv4.ip_forward': '0' } };
+  const facts = { ...well, sysctls: { 'net.ipv4.ip_forward': '0' } };
   const sharedNames = { state: 'serving', voters: [], pools: [] } as const;
   expect(diagnose(facts).problems).toBe(1);
   expect(

@@ -1,7 +1,7 @@
 /** The table of all checks. They are pure functions of the facts about a host. */
 
 import type { RecoveryStatus } from '../../contract/status.ts';
-import { inFlags } from '../inFlags.ts';
+import { withFlagNames } from '../inFlags.ts';
 import {
   checkAgent,
   checkClocks,
@@ -76,7 +76,7 @@ export function diagnose(facts: Facts): Diagnosis {
   const hasOnlyNames = status?.sharedNames !== undefined && status.pools.length === 0;
   const found = Object.entries(hasOnlyNames ? agentChecks : checks).flatMap(([check, runCheck]) =>
     runCheck(facts).map(
-      (finding): Diagnosed => ({ check, ...finding, message: inFlags(finding.message) }),
+      (finding): Diagnosed => ({ check, ...finding, message: withFlagNames(finding.message) }),
     ),
   );
   const count = (level: Finding['level']): number =>

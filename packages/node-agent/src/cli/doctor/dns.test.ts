@@ -1,6 +1,6 @@
 // `doctor` names the cause of a failed lookup.
 import { expect, it } from 'vitest';
-import { serversIn } from './containerResolvers.ts';
+import { parseNameServers } from './containerResolvers.ts';
 import { checkNames } from './dns.ts';
 import type { NameFacts } from './nameFacts.ts';
 
@@ -18,7 +18,7 @@ function problems(names: Partial<NameFacts>, ofHost?: string): string {
 }
 
 it('doctor blames AppArmor only if dnsmasq runs but resolves no name', () => {
-  const confined = { confinedFrom: '/run/hedgerow/dns/hosts' };
+  const confined = { apparmorDeniedDir: '/run/hedgerow/dns/hosts' };
   expect(problems(confined, 'ENOTFOUND')).toMatch(
     /AppArmor.*\/run\/hedgerow\/dns\/hosts\/\{,\*\} r,/,
   );
@@ -49,5 +49,5 @@ it.each([
 
 it('reads name servers, also with a scope', () => {
   const text = '# nameserver 192.0.2.9\nnameserver fe80::1%eth0\nnameserver\t192.0.2.1 # router\n';
-  expect(serversIn(text)).toEqual(['fe80::1%eth0', '192.0.2.1']);
+  expect(parseNameServers(text)).toEqual(['fe80::1%eth0', '192.0.2.1']);
 });

@@ -1,6 +1,6 @@
 /** Turns the results of the DNS lookups in `hedgerow.internal` into findings. */
 import type { Facts } from './facts.ts';
-import { type Finding, fault, fine, reported } from './findings.ts';
+import { type Finding, fault, okFinding, toFinding } from './findings.ts';
 import type { ContainerLookup } from './nameFacts.ts';
 
 /** Reports the agent's warnings about names, and the results of the lookups. */
@@ -8,7 +8,7 @@ export function checkNames(
   facts: Pick<Facts, 'lookup' | 'names' | 'overlaps' | 'packets'>,
 ): readonly Finding[] {
   const warnings = facts.overlaps.filter(({ code }) => code?.startsWith('dns-'));
-  return [...warnings.map((each) => reported('warning', each)), ...checkLookups(facts)];
+  return [...warnings.map((each) => toFinding('warning', each)), ...checkLookups(facts)];
 }
 
 /** Reports the test DNS lookup from the host and, if that succeeded, those from each network and from running containers. */
@@ -20,29 +20,31 @@ function checkLookups({
   if (lookup === undefined) return [];
   if (lookup.failure !== undefined) {
     if (names?.hasStrictForwardPorts) return [fault('dns-lookup', 'strict-forward-ports', {})];
-    const directory = names?.confinedFrom;
+    const directory = names?.apparmorDeniedDir;
     return directory !== undefined && lookup.failure === 'ENOTFOUND'
       ? [fault('dns-lookup', 'apparmor', { directory })]
-      : [failed('this host', lookup.failure)];
+      : [failedFinding('this host', lookup.failure)];
   }
-  const ofNetworks = packets.flatMap(({ label: origin, lookup: result }) => {
+  const networkFindings = packets.flatMap(({ label: origin, lookup: result }) => {
     if (result === undefined) return [];
-    return result.failure === undefined ? resolves(origin) : failed(origin, result.failure);
+    return result.failure === undefined
+      ? resolvedFinding(origin)
+      : failedFinding(origin, result.failure);
   });
   // A network's failure already explains those of its containers.
-  const isExplained = ofNetworks.some(({ level }) => level !== 'ok');
-  const ofContainers = isExplained ? [] : checkContainerLookups(names?.containers ?? []);
+  const isExplained = networkFindings.some(({ level }) => level !== 'ok');
+  const containerFindings = isExplained ? [] : checkContainerLookups(names?.containers ?? []);
   // The probe of a network asks the gateway, which the containers of an internal network do not.
   if (!isExplained && names?.containers.some(({ outcome }) => outcome === 'internal'))
-    return [resolves('this host'), ...ofContainers];
-  return [resolves('this host'), ...ofNetworks, ...ofContainers];
+    return [resolvedFinding('this host'), ...containerFindings];
+  return [resolvedFinding('this host'), ...networkFindings, ...containerFindings];
 }
 
-function resolves(origin: string): Finding {
-  return fine(`the names of containers resolve from ${origin}`);
+function resolvedFinding(origin: string): Finding {
+  return okFinding(`the names of containers resolve from ${origin}`);
 }
 
-function failed(origin: string, detail: string): Finding {
+function failedFinding(origin: string, detail: string): Finding {
   return fault('dns-lookup', 'failed', { origin, detail });
 }
 
@@ -60,5 +62,5 @@ function checkContainerLookups(lookups: readonly ContainerLookup[]): readonly Fi
     return fault('dns-lookup', 'name-server', { name, detail, servers: each.servers });
   });
   if (faults.length > 0 || lookups.length === 0) return faults;
-  return [fine('running containers resolve their own names')];
+  return [okFinding('running containers resolve their own names')];
 }

@@ -4,11 +4,11 @@ import { membershipCodes, replaceHostAdvice } from '@hedgerow/core/internal/diag
 import { followsFromOutage, lacksDonors } from '../../support/outage.ts';
 import { plural } from '../../support/text.ts';
 import { recoveryLines } from '../text/healthText.ts';
-import { type Screen, type Tone, tint } from '../text/terminal.ts';
+import { colourByTone, type Screen, type Tone } from '../text/terminal.ts';
 import type { Diagnosis } from './diagnose.ts';
 import type { Diagnosed } from './findings.ts';
 
-const signs: Readonly<Record<Diagnosed['level'] | 'advice', readonly [string, Tone]>> = {
+const levelLabels: Readonly<Record<Diagnosed['level'] | 'advice', readonly [string, Tone]>> = {
   problem: ['PROBLEM', 'bad'],
   warning: ['warning', 'doubtful'],
   skipped: ['skipped', 'quiet'],
@@ -28,21 +28,21 @@ export function doctorText(
     hasCommands,
   );
   const shown = withShortagesMerged(folded);
-  const warningsLeft = warnings - (folded.length - shown.length);
+  const shownWarningCount = warnings - (folded.length - shown.length);
   const lines = shown.flatMap(({ level, check, code, message, todo, risk }) => {
-    const [sign, tone] = signs[level === 'ok' && code !== undefined ? 'advice' : level];
+    const [sign, tone] = levelLabels[level === 'ok' && code !== undefined ? 'advice' : level];
     // `nodes` is a released value of the JSON.
     const label = check === 'nodes' ? 'hosts' : check;
-    const line = `  ${tint(sign.padEnd(7), tone, colour)}  ${label.padEnd(width)}  ${message}`;
+    const line = `  ${colourByTone(sign.padEnd(7), tone, colour)}  ${label.padEnd(width)}  ${message}`;
     const notes = [todo && `do: ${todo}`, risk && `risk: ${risk}`].filter(Boolean);
     return [line, ...notes.map((note) => `${' '.repeat(width + 13)}${note}`)];
   });
-  const found = [
+  const counts = [
     ...(problems > 0 ? [plural(problems, 'problem')] : []),
-    ...(warningsLeft > 0 ? [plural(warningsLeft, 'warning')] : []),
+    ...(shownWarningCount > 0 ? [plural(shownWarningCount, 'warning')] : []),
   ];
   const plan = recovery === undefined ? [] : ['', 'recovery steps', ...recoveryLines(recovery)];
-  return [found.length === 0 ? 'no problems found' : found.join(', '), ...lines, ...plan].join(
+  return [counts.length === 0 ? 'no problems found' : counts.join(', '), ...lines, ...plan].join(
     '\n',
   );
 }
@@ -53,7 +53,7 @@ function isMembershipAdvice({ level, code = '' }: Diagnosed): boolean {
 }
 
 /** True for a finding that ends when the unreachable hosts return or are removed. */
-function isEffect(finding: Diagnosed): boolean {
+function isOutageEffect(finding: Diagnosed): boolean {
   const { code, cause } = finding;
   if (code === 'space' && cause === 'owners-unreachable') return true;
   return followsFromOutage(finding) || lacksDonors(finding);
@@ -82,7 +82,7 @@ function withEffectsFolded(
   hasCommands: boolean,
 ): readonly Diagnosed[] {
   const host = findings.findLast(({ code, cause }) => code === 'peer' && cause === 'unreachable');
-  const effects = findings.filter((each) => each.level === 'warning' && isEffect(each));
+  const effects = findings.filter((each) => each.level === 'warning' && isOutageEffect(each));
   if (host === undefined || effects.length === 0) return findings;
   // Refer to `up` only if the recovery steps have no command. After a removal, `forget` says how to go on.
   const isIsolated = effects.some(({ code, cause }) => code === 'peer' && cause === 'isolated');

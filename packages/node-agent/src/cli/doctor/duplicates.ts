@@ -3,7 +3,7 @@ import { adviceFor } from '@hedgerow/core/internal/diagnostics';
 import { listed, nameOrId, plural } from '../../support/text.ts';
 import { duplicateAlarm } from '../../wording/duplicates.ts';
 import type { Facts } from './facts.ts';
-import { type Finding, fine, reported, skipped } from './findings.ts';
+import { type Finding, okFinding, skipped, toFinding } from './findings.ts';
 
 /** Reports the result of the comparison, if there was one. */
 export function checkDuplicates({ agent: { status }, comparison }: Facts): readonly Finding[] {
@@ -11,13 +11,13 @@ export function checkDuplicates({ agent: { status }, comparison }: Facts): reado
   if (!comparison.ok) return [skipped(`cannot compare addresses: ${comparison.error.message}`)];
   const { duplicates, compared, missing } = comparison.value;
   // `checkAgent` reports the alarms of this node.
-  const raised = new Set(status.alarms.map(({ args }) => JSON.stringify(args)));
+  const raisedAlarmKeys = new Set(status.alarms.map(({ args }) => JSON.stringify(args)));
   const findings = duplicates
     .map(duplicateAlarm)
-    .filter(({ args }) => !raised.has(JSON.stringify(args)))
-    .map((alarm) => reported('problem', { ...alarm, ...adviceFor('alarm', 'duplicate') }));
+    .filter(({ args }) => !raisedAlarmKeys.has(JSON.stringify(args)))
+    .map((alarm) => toFinding('problem', { ...alarm, ...adviceFor('alarm', 'duplicate') }));
   if (duplicates.length === 0)
-    findings.push(fine(`no address is allocated twice on ${plural(compared, 'host')}`));
+    findings.push(okFinding(`no address is allocated twice on ${plural(compared, 'host')}`));
   if (missing.length > 0)
     findings.push(skipped(`cannot compare the addresses of ${listed(missing.map(nameOrId))}`));
   return findings;

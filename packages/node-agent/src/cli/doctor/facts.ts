@@ -20,9 +20,9 @@ export interface Facts {
   /** The version of this program. */
   readonly version: string;
   /** True if `up` began to set up this host and did not finish. */
-  readonly isHalfUp?: boolean;
+  readonly isUpUnfinished?: boolean;
   /** True if the configuration sets neither `pin-blocks` nor an option that rules out offline blocks. */
-  readonly isOfflineUndecided?: boolean;
+  readonly isPinningUnset?: boolean;
   /** How the kernel differs from the agent's desired state. Undefined if that is unknown. */
   readonly kernel?: readonly Difference[] | undefined;
   readonly agent: AgentFacts;
@@ -35,7 +35,7 @@ export interface Facts {
   /** Warnings about pools, such as overlaps with other networks of this host. */
   readonly overlaps: readonly Notice[];
   /** Sysctl values by name, such as `net.ipv4.ip_forward`. A missing one is ''. */
-  readonly switches: Readonly<Record<string, string>>;
+  readonly sysctls: Readonly<Record<string, string>>;
   /** The firewall chains that filter forwarded packets. Undefined if the firewall cannot be read. */
   readonly firewall: readonly ForwardChain[] | undefined;
   readonly transitDrops?: readonly TransitDrop[];
@@ -47,7 +47,7 @@ export interface Facts {
   readonly probes: readonly (NodeRoutes & { name: string; answered: readonly string[] })[];
   readonly ports: readonly PortFacts[];
   /** Attempts to reach members that are not connected. */
-  readonly tries: readonly TryFacts[];
+  readonly dialAttempts: readonly DialAttempt[];
   readonly cni: CniFacts;
   /** The installed container runtimes. Undefined unless `up` has set up this host. */
   readonly runtimes?: readonly RuntimeFacts[] | undefined;
@@ -108,7 +108,7 @@ export interface AgentFacts {
 
 /** A directory of the agent. */
 export interface DirectoryFacts {
-  readonly isThere: boolean;
+  readonly exists: boolean;
   /** What is wrong with the directory, and what to do. */
   readonly problem?: string;
   readonly disk?: {
@@ -129,7 +129,7 @@ export interface PortFacts {
 }
 
 /** The result of connecting to one of a member's addresses. */
-export interface TryFacts {
+export interface DialAttempt {
   /** The member's name, or '' if only its address is known. */
   readonly name: string;
   readonly address: string;

@@ -25,11 +25,11 @@ export function fault<
   Cause extends keyof FindingArguments[Code] & string,
 >(code: Code, cause: Cause, args: FindingArguments[Code][Cause]): Finding {
   const found = finding(code, cause, args);
-  return reported(found.severity === 'critical' ? 'problem' : 'warning', found);
+  return toFinding(found.severity === 'critical' ? 'problem' : 'warning', found);
 }
 
 /** An alarm, a waiting entry or a warning as a finding. Older agents omit some of the fields. */
-export function reported(
+export function toFinding(
   level: Finding['level'],
   condition: Partial<Condition> & Pick<Condition, 'message'>,
 ): Finding {
@@ -46,6 +46,6 @@ export function reported(
   };
 }
 
-export const fine = (message: string): Finding => ({ level: 'ok', message });
+export const okFinding = (message: string): Finding => ({ level: 'ok', message });
 
 export const skipped = (message: string): Finding => ({ level: 'skipped', message });

@@ -19,45 +19,51 @@ import { type Host, hasService } from '../system/host.ts';
 import { neededModules } from '../system/kernelModules.ts';
 import { installAdvice } from '../system/packages.ts';
 import { awaitsConfirmDisk } from '../text/healthText.ts';
-import type { AgentFacts, Facts, PortFacts, TryFacts } from './facts.ts';
+import type { AgentFacts, DialAttempt, Facts, PortFacts } from './facts.ts';
 import { gatherFirewall } from './firewall/gather.ts';
 import { unloadableRulesets } from './firewall/savedRuleset.ts';
 import { gatherTransitDrops } from './firewall/transit.ts';
-import { type CniPlaces, gatherCni } from './gatherCni.ts';
+import { type CniDirectories, gatherCni } from './gatherCni.ts';
 import {
-  aboutDirectory,
   canAllocate,
+  countLocalRoutes,
+  inspectDirectory,
   isUnconfirmed,
   overlapsOf,
-  poolsIn,
-  routesHere,
-  runProblem,
+  readRunDirPools,
+  runDirProblem,
 } from './gatherHost.ts';
 import { gatherNames } from './gatherNames.ts';
-import { bridgeSwitches } from './hostChecks.ts';
+import { bridgeSysctls } from './hostChecks.ts';
 import { gatherKernel, gatherModules } from './kernel.ts';
 import { gatherPackets } from './packets/gather.ts';
 import { lookUp } from './packets/lookup.ts';
-import { onHost } from './packets/namespace.ts';
+import { hostNamespace } from './packets/namespace.ts';
 import { answersInTunnel } from './packets/tunnelNeighbour.ts';
 import { gatherRuntimes } from './runtimes.ts';
 
 /** The most peer addresses to try. Each attempt can take 1.5 s. */
-const maxTries = 16;
+const maxDialAttempts = 16;
 
 /** Queries the agent, the kernel, the runtimes, the plugin and other members, and then sends test packets. */
-export async function gatherFacts(config: Config, places: CniPlaces, host: Host): Promise<Facts> {
+export async function gatherFacts(
+  config: Config,
+  cniDirs: CniDirectories,
+  host: Host,
+): Promise<Facts> {
   const isUp = config.state === defaultStateDir && [upDoneFile, scriptFile].some(existsSync);
   const [node, runtimes, modules] = await Promise.all([
-    gatherNode(config, places, host),
-    isUp ? gatherRuntimes(host, poolsIn(config.run)) : undefined,
+    gatherNode(config, cniDirs, host),
+    isUp ? gatherRuntimes(host, readRunDirPools(config.run)) : undefined,
     gatherModules(config.run, host),
   ]);
   const facts = {
     ...node,
     runtimes,
     modules: neededModules(modules, { ...config, routes: (node.agent.status ?? config).routes }),
-    lookup: existsSync(dnsProbePath(config.run)) ? await lookUp(onHost, ['127.0.0.1']) : undefined,
+    lookup: existsSync(dnsProbePath(config.run))
+      ? await lookUp(hostNamespace, ['127.0.0.1'])
+      : undefined,
     transitDrops: await gatherTransitDrops(thisKernel, publishedState(config.run)?.state),
     pluginAdvice: installAdvice(host, ['cni-plugins']),
   };
@@ -68,57 +74,57 @@ export async function gatherFacts(config: Config, places: CniPlaces, host: Host)
   };
 }
 
-async function gatherNode(config: Config, places: CniPlaces, host: Host): Promise<Facts> {
+async function gatherNode(config: Config, cniDirs: CniDirectories, host: Host): Promise<Facts> {
   const agent = await gatherAgent(config, host);
-  const pools = poolsIn(config.run);
-  const known: string[] = [];
-  const state = aboutDirectory(config.state, () => {
+  const pools = readRunDirPools(config.run);
+  const bootstrapAddresses: string[] = [];
+  const state = inspectDirectory(config.state, () => {
     const opened = agent.status === undefined ? openState(config.state) : undefined;
     if (opened?.ok === true) {
-      known.push(...opened.value.store.identity.bootstrap);
+      bootstrapAddresses.push(...opened.value.store.identity.bootstrap);
       opened.value.store.close();
     }
     const checked = opened ?? checkStateDirectory(config.state);
     // `down` leaves the directory without a member. The check of the agent says what to run then.
     return checked.ok || checked.error.code === 'state-missing' ? undefined : checked.error.message;
   });
-  const [cni, firewall, routes, overlaps, ports, tries, probes, kernel] = await Promise.all([
-    gatherCni(places, pools),
+  const [cni, firewall, routes, overlaps, ports, dialAttempts, probes, kernel] = await Promise.all([
+    gatherCni(cniDirs, pools),
     gatherFirewall(),
-    routesHere(pools),
+    countLocalRoutes(pools),
     agent.status === undefined
       ? overlapsOf(pools, config.state, config.run)
       : noticesOf(agent.status).host,
     tryPorts(agent.status?.listen ?? config.listen),
-    tryPeers(agent.nodes, known),
+    tryPeers(agent.nodes, bootstrapAddresses),
     probeMembers(config.run, agent),
     gatherKernel(config.run, agent.status !== undefined),
   ]);
-  const bridges = cni.networks.flatMap(({ bridge }) => bridge ?? []).map(bridgeSwitches);
+  const bridges = cni.networks.flatMap(({ bridge }) => bridge ?? []).map(bridgeSysctls);
   const names = [...Object.values(forwardingSwitches), ...bridges.flatMap((b) => [b.arp, b.delay])];
   return {
     config,
     version,
-    isOfflineUndecided:
+    isPinningUnset:
       config.pinBlocks === undefined &&
       config.offlineBlocks !== 0 &&
       !config.forgetAfterMs &&
       config.tuning.forgetRestMs !== 0,
-    isHalfUp:
+    isUpUnfinished:
       config.state === defaultStateDir &&
       existsSync(upConfigFile) &&
       ![upDoneFile, scriptFile].some(existsSync),
     agent,
     state,
-    run: aboutDirectory(config.run, () => runProblem(config.run)),
+    run: inspectDirectory(config.run, () => runDirProblem(config.run)),
     pools,
     overlaps,
-    switches: Object.fromEntries(names.map((name) => [name, readSwitch(name)])),
+    sysctls: Object.fromEntries(names.map((name) => [name, readSwitch(name)])),
     firewall,
     unloadableRulesets: unloadableRulesets(host),
     routes,
     ports,
-    tries,
+    dialAttempts,
     probes,
     kernel,
     cni,
@@ -130,9 +136,9 @@ async function gatherNode(config: Config, places: CniPlaces, host: Host): Promis
  * running" message, the facts include the start command, because that message's advice for new hosts would mislead. Any
  * other `problem` already explains itself.
  */
-function withoutAgent(run: string, host: Host, problem: string): AgentFacts {
-  const usual = refusal('agent-down', 'not-running', { socket: apiSocketPath(run) });
-  if (problem !== usual.error.message || !host.node.hasState()) return { problem };
+function missingAgentFacts(run: string, host: Host, problem: string): AgentFacts {
+  const genericRefusal = refusal('agent-down', 'not-running', { socket: apiSocketPath(run) });
+  if (problem !== genericRefusal.error.message || !host.node.hasState()) return { problem };
   return {
     problem,
     startCommand: hasService(host) ? 'systemctl start hedgerow' : 'hedgerow agent',
@@ -144,7 +150,7 @@ async function gatherAgent(config: Config, host: Host): Promise<AgentFacts> {
   const status = await callAgent(run, 'GET /v1/status');
   if (!status.ok) {
     const { message } = explainMissingAgent(status.error, config, host);
-    return { ...withoutAgent(run, host, message), canAllocate: canAllocate(run) };
+    return { ...missingAgentFacts(run, host, message), canAllocate: canAllocate(run) };
   }
   const nodes = await callAgent(run, 'GET /v1/nodes');
   const unconfirmed = isUnconfirmed(run) ? { unconfirmed: true } : {};
@@ -155,12 +161,12 @@ async function gatherAgent(config: Config, host: Host): Promise<AgentFacts> {
 const noIpv6Codes: ReadonlySet<unknown> = new Set(['EADDRNOTAVAIL', 'ENETUNREACH', 'EAFNOSUPPORT']);
 
 function tryPorts(listen: readonly string[]): Promise<readonly PortFacts[]> {
-  const ends = listen.flatMap((address) => {
-    const end = endpointOf(address);
-    return end === undefined ? [] : [{ address, ...end }];
+  const endpoints = listen.flatMap((address) => {
+    const endpoint = endpointOf(address);
+    return endpoint === undefined ? [] : [{ address, ...endpoint }];
   });
   return Promise.all(
-    ends.map(async ({ address, host, port }) => {
+    endpoints.map(async ({ address, host, port }) => {
       const failure = await tryConnect(host, port);
       const lacksIpv6 = address.startsWith('/ip6/::/') && noIpv6Codes.has(failure?.code);
       return { address, answers: failure === undefined, lacksIpv6 };
@@ -171,21 +177,21 @@ function tryPorts(listen: readonly string[]): Promise<readonly PortFacts[]> {
 /** Connects to unreachable members or, if the agent is down, to the bootstrap addresses. */
 function tryPeers(
   nodes: readonly NodeReport[] | undefined,
-  known: readonly string[],
-): Promise<readonly TryFacts[]> {
+  bootstrapAddresses: readonly string[],
+): Promise<readonly DialAttempt[]> {
   const silent = nodes?.filter(({ state }) => state === 'silent') ?? [];
-  const places = [
+  const targets = [
     ...silent.flatMap(({ name, dial }) => dial.slice(0, 2).map((at) => ({ name, at }))),
-    ...known.map((at) => ({ name: '', at })),
+    ...bootstrapAddresses.map((at) => ({ name: '', at })),
   ];
-  const tried = places.slice(0, maxTries).map(async ({ name, at }) => {
-    const end = endpointOf(at);
-    if (end === undefined) return [];
-    const problem = (await tryConnect(end.host, end.port))?.message;
-    const address = `${end.host}:${end.port}`;
+  const attempts = targets.slice(0, maxDialAttempts).map(async ({ name, at }) => {
+    const endpoint = endpointOf(at);
+    if (endpoint === undefined) return [];
+    const problem = (await tryConnect(endpoint.host, endpoint.port))?.message;
+    const address = `${endpoint.host}:${endpoint.port}`;
     return [{ name, address, ...(problem === undefined ? {} : { problem }) }];
   });
-  return Promise.all(tried).then((all) => all.flat());
+  return Promise.all(attempts).then((all) => all.flat());
 }
 
 /**
@@ -217,7 +223,7 @@ async function probeMembers(run: string, { status, nodes }: AgentFacts): Promise
   return (await Promise.all(probes)).flat();
 }
 
-const timeoutMs = 1500;
+const connectTimeoutMs = 1500;
 
 const connectErrorTexts: Readonly<Record<string, string>> = {
   ECONNREFUSED: 'nothing listens there',
@@ -232,24 +238,24 @@ function endpointOf(
 ): { readonly host: string; readonly port: number } | undefined {
   const [, family, host = '', port = '0'] = /^\/(\w+)\/([^/]+)\/tcp\/(\d+)/.exec(multiaddr) ?? [];
   if (family === undefined || port === '0') return undefined;
-  const here = { '0.0.0.0': '127.0.0.1', '::': '::1' }[host];
-  return { host: here ?? host, port: Number(port) };
+  const loopback = { '0.0.0.0': '127.0.0.1', '::': '::1' }[host];
+  return { host: loopback ?? host, port: Number(port) };
 }
 
 /** Opens a connection and sends nothing. Resolves to the reason for a failure, or undefined on success. */
 function tryConnect(host: string, port: number): Promise<Refusal | undefined> {
   return new Promise((resolve) => {
-    const socket = connect({ host, port, timeout: timeoutMs });
-    const end = (problem: Refusal | undefined): void => {
+    const socket = connect({ host, port, timeout: connectTimeoutMs });
+    const finish = (problem: Refusal | undefined): void => {
       socket.destroy();
       resolve(problem);
     };
-    socket.once('connect', () => end(undefined));
+    socket.once('connect', () => finish(undefined));
     socket.once('timeout', () =>
-      end({ code: 'ETIMEDOUT', message: 'no answer; a firewall may be dropping the port' }),
+      finish({ code: 'ETIMEDOUT', message: 'no answer; a firewall may be dropping the port' }),
     );
     socket.once('error', ({ code = '', message }: NodeJS.ErrnoException) =>
-      end({ code, message: connectErrorTexts[code] ?? message }),
+      finish({ code, message: connectErrorTexts[code] ?? message }),
     );
   });
 }

@@ -10,7 +10,7 @@ import { readInputBytes } from '../../support/inputFile.ts';
 import { runProgram } from '../../support/programs.ts';
 import type { CniFacts, NetworkFacts, PluginFacts } from './facts.ts';
 
-const ours = 'hedgerow-ipam';
+const pluginName = 'hedgerow-ipam';
 
 const plugin = z.looseObject({
   type: z.string(),
@@ -32,27 +32,27 @@ const network = z.union([
 type Plugin = z.infer<typeof plugin>;
 
 /** The directories to search. */
-export type CniPlaces = Pick<CniFacts, 'binDirs' | 'confDirs'>;
+export type CniDirectories = Pick<CniFacts, 'binDirs' | 'confDirs'>;
 
 /** Runs each copy of the plugin, and then calls STATUS for each network with the first copy that works. */
 export async function gatherCni(
-  { binDirs, confDirs }: CniPlaces,
+  { binDirs, confDirs }: CniDirectories,
   pools: readonly Pool[] = [],
 ): Promise<CniFacts> {
   const paths = binDirs
-    .map((directory) => join(directory, ours))
+    .map((directory) => join(directory, pluginName))
     .filter((path) => existsSync(path));
-  const plugins = await Promise.all(paths.map(aboutPlugin));
-  const working = plugins.find(({ problem }) => problem === undefined)?.path;
+  const plugins = await Promise.all(paths.map(inspectPlugin));
+  const workingPlugin = plugins.find(({ problem }) => problem === undefined)?.path;
   const files = confDirs.flatMap(networkFiles);
   const networks = await Promise.all(
-    files.map((file) => aboutNetwork(file, binDirs, working, pools)),
+    files.map((file) => inspectNetwork(file, binDirs, workingPlugin, pools)),
   );
   return { binDirs, confDirs, plugins, networks: networks.flatMap((each) => each ?? []) };
 }
 
 /** Runs a copy of the plugin without a CNI command, which makes it print its version. */
-async function aboutPlugin(path: string): Promise<PluginFacts> {
+async function inspectPlugin(path: string): Promise<PluginFacts> {
   const { stderr, problem } = await runPlugin(path, {}, '');
   const version = / v(\S+)/.exec(stderr)?.[1];
   if (problem !== undefined) return { path, problem };
@@ -67,38 +67,38 @@ function networkFiles(directory: string): readonly string[] {
 }
 
 /** Inspects one CNI network file. Returns undefined if the network does not use hedgerow-ipam. */
-async function aboutNetwork(
+async function inspectNetwork(
   file: string,
   binDirs: readonly string[],
   program: string | undefined,
   pools: readonly Pool[],
 ): Promise<NetworkFacts | undefined> {
-  const nothing = { file, pools: [], missing: [] };
+  const emptyFacts = { file, pools: [], missing: [] };
   try {
     const text = readInputBytes(file, 'network file').toString();
-    if (!text.includes(ours)) return undefined;
+    if (!text.includes(pluginName)) return undefined;
     const json = JSON.parse(text);
     const { name, plugins } = network.parse(json);
-    const main = plugins.find(({ ipam }) => ipam?.type === ours);
+    const main = plugins.find(({ ipam }) => ipam?.type === pluginName);
     if (main === undefined) return undefined;
     const types = plugins.flatMap(({ type, ipam }) => [type, ...(ipam?.type ? [ipam.type] : [])]);
-    const isThere = (type: string): boolean =>
+    const isInstalled = (type: string): boolean =>
       binDirs.some((directory) => existsSync(join(directory, type)));
     const { runDir } = main.ipam ?? {};
-    const refusal = program === undefined ? undefined : await statusOf(program, name, main);
+    const refusal = program === undefined ? undefined : await cniStatusError(program, name, main);
     return {
       file,
       pools: poolNamesOf(main, pools),
       plugin: { ...main, cniVersion: json.cniVersion },
-      missing: [...new Set(types)].filter((type) => !isThere(type)),
+      missing: [...new Set(types)].filter((type) => !isInstalled(type)),
       ...(runDir === undefined ? {} : { runDir }),
       ...(main.type === 'bridge' ? { bridge: main.bridge ?? 'cni0' } : {}),
       ...(refusal === undefined ? {} : { refusal }),
     };
   } catch (error) {
-    const isShape = error instanceof z.ZodError;
-    const problem = isShape ? 'it is not a network configuration' : (error as Error).message;
-    return { ...nothing, problem };
+    const isSchemaError = error instanceof z.ZodError;
+    const problem = isSchemaError ? 'it is not a network configuration' : (error as Error).message;
+    return { ...emptyFacts, problem };
   }
 }
 
@@ -118,7 +118,11 @@ function poolNamesOf({ ipam = {} }: Plugin, pools: readonly Pool[]): readonly st
 }
 
 /** Calls STATUS, which validates the network's keys, the run directory and the pools. STATUS needs CNI 1.1.0. */
-async function statusOf(path: string, name: string, main: Plugin): Promise<string | undefined> {
+async function cniStatusError(
+  path: string,
+  name: string,
+  main: Plugin,
+): Promise<string | undefined> {
   const input = JSON.stringify({ ...main, name, cniVersion: '1.1.0' });
   const { stdout, problem } = await runPlugin(path, { CNI_COMMAND: 'STATUS' }, input);
   if (problem !== undefined || stdout.trim() === '') return problem;

@@ -37,24 +37,24 @@ import { namesIn } from '../../support/files.ts';
 import type { DirectoryFacts, Facts } from './facts.ts';
 
 /** Inspects a directory of the agent. `findProblem` finds further problems, and runs only if the current user owns it. */
-export function aboutDirectory(
+export function inspectDirectory(
   path: string,
   findProblem: () => string | undefined,
 ): DirectoryFacts {
-  const isThere = existsSync(path);
-  if (!isThere) return { isThere, disk: diskOf(path) };
+  const exists = existsSync(path);
+  if (!exists) return { exists, disk: diskSpace(path) };
   const [owner, user] = [statSync(path).uid, process.geteuid?.() ?? 0];
   const problem =
     owner === user
       ? findProblem()
       : `${path} belongs to user ${owner}, and this is user ${user}: run this as that user`;
-  return { isThere, disk: diskOf(path), ...(problem === undefined ? {} : { problem }) };
+  return { exists, disk: diskSpace(path), ...(problem === undefined ? {} : { problem }) };
 }
 
-function diskOf(path: string): NonNullable<DirectoryFacts['disk']> {
-  let there = path;
-  while (!existsSync(there)) there = dirname(there);
-  const { bavail, blocks, bsize, files, ffree } = statfsSync(there);
+function diskSpace(path: string): NonNullable<DirectoryFacts['disk']> {
+  let existingPath = path;
+  while (!existsSync(existingPath)) existingPath = dirname(existingPath);
+  const { bavail, blocks, bsize, files, ffree } = statfsSync(existingPath);
   // A total of 0 means no limit, as on file systems that create inodes on demand.
   const unlimited = Number.MAX_SAFE_INTEGER;
   return {
@@ -66,22 +66,22 @@ function diskOf(path: string): NonNullable<DirectoryFacts['disk']> {
 }
 
 /** What is wrong with the run directory, beside its owner. */
-export function runProblem(run: string): string | undefined {
+export function runDirProblem(run: string): string | undefined {
   const problem = rootProblem(nodeFiles, run);
   if (problem !== undefined) return `the run directory ${run} ${problem}`;
-  const place = runPlace(run, readBootId());
-  if (place === undefined || !existsSync(place.boot)) return undefined;
-  const error = tryWriting(nodeFiles, place);
+  const runPaths = runPlace(run, readBootId());
+  if (runPaths === undefined || !existsSync(runPaths.boot)) return undefined;
+  const error = tryWriting(nodeFiles, runPaths);
   return error === undefined ? undefined : unwritableText(error);
 }
 
 /** The pools in the run directory of this boot. They remain while the agent is down. */
-export function poolsIn(run: string): readonly FencedPool[] {
-  const place = runPlace(run, readBootId());
-  const names = place === undefined ? 'ENOENT' : listPools(nodeFiles, place);
-  if (place === undefined || typeof names === 'string') return [];
+export function readRunDirPools(run: string): readonly FencedPool[] {
+  const runPaths = runPlace(run, readBootId());
+  const names = runPaths === undefined ? 'ENOENT' : listPools(nodeFiles, runPaths);
+  if (runPaths === undefined || typeof names === 'string') return [];
   return names.flatMap((name) => {
-    const read = nodeFiles.readText(poolFilePath(place, name), maxPoolFileBytes);
+    const read = nodeFiles.readText(poolFilePath(runPaths, name), maxPoolFileBytes);
     if (typeof read === 'string' || !parsePoolFile(read.text).ok) return [];
     return [JSON.parse(read.text) as FencedPool];
   });
@@ -96,9 +96,11 @@ export function isUnconfirmed(run: string): boolean {
 
 /** True if the run directory has an open block of this boot, from which the plugin may allocate. */
 export function canAllocate(run: string): boolean {
-  const place = runPlace(run, readBootId());
-  if (place === undefined || isUnconfirmed(run)) return false;
-  return poolsIn(run).some(({ name }) => namesIn(areaPath(place, name, 'blocks')).length > 0);
+  const runPaths = runPlace(run, readBootId());
+  if (runPaths === undefined || isUnconfirmed(run)) return false;
+  return readRunDirPools(run).some(
+    ({ name }) => namesIn(areaPath(runPaths, name, 'blocks')).length > 0,
+  );
 }
 
 /** Overlaps of the pools with this host's networks. Empty if those cannot be listed. */
@@ -108,13 +110,18 @@ export async function overlapsOf(
   run: string,
 ): Promise<Facts['overlaps']> {
   try {
-    const near = await neighbourhood();
+    const hostNetworks = await neighbourhood();
     const isOpen = openBlockCheck(run, readBootId());
-    const networks = withDriverBridges(near.networks, stateDir).filter(
+    const networks = withDriverBridges(hostNetworks.networks, stateDir).filter(
       (one) => !pools.some((pool) => isPodBridge(one, pool) || isBlockBridge(one, pool, isOpen)),
     );
     const migrating = pools.flatMap(({ name, fenced }) => (fenced === undefined ? [] : [name]));
-    const overlaps = overlapWarnings(pools, { ...near, networks }, await hostRoutes(), migrating);
+    const overlaps = overlapWarnings(
+      pools,
+      { ...hostNetworks, networks },
+      await hostRoutes(),
+      migrating,
+    );
     // Warn of other clusters' routes only if the pools are known. Otherwise this cluster's own routes would be
     // reported.
     return pools.length === 0 ? overlaps : [...overlaps, ...(await orphanedRouteWarnings(pools))];
@@ -124,7 +131,7 @@ export async function overlapsOf(
 }
 
 /** Counts the routes into these pools that Hedgerow agents have installed on this host. */
-export async function routesHere(pools: readonly Pool[]): Promise<Facts['routes']> {
+export async function countLocalRoutes(pools: readonly Pool[]): Promise<Facts['routes']> {
   try {
     return { count: (await tableOf(() => pools).list()).length };
   } catch (error) {

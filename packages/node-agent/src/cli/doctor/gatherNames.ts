@@ -5,16 +5,20 @@ import { dnsHostsPath } from '@hedgerow/core/internal/podNames';
 import { callAgent } from '../../api/index.ts';
 import type { NameRecord } from '../../host/dns/names.ts';
 import type { Host } from '../system/host.ts';
-import { type RunningContainer, runningContainers, serversIn } from './containerResolvers.ts';
+import {
+  parseNameServers,
+  type RunningContainer,
+  runningContainers,
+} from './containerResolvers.ts';
 import type { Facts } from './facts.ts';
 import type { ContainerLookup, NameFacts } from './nameFacts.ts';
 import { lookUp } from './packets/lookup.ts';
-import { onHost } from './packets/namespace.ts';
+import { hostNamespace } from './packets/namespace.ts';
 
 /** The most containers to look up from. Containers with the same name servers and gateway count once. */
 const maxLookups = 8;
 /** A container that has just started gets its name within this many attempts, a second apart. */
-const attempts = 6;
+const maxAttempts = 6;
 /** Docker's own DNS server, which forwards to the host's name servers. */
 const dockerServer = '127.0.0.11';
 
@@ -26,19 +30,28 @@ export async function gatherNames(facts: Facts, host: Host): Promise<NameFacts |
     /^(\S*\/)?dnsmasq \(enforce\)/m.test(host.read('/sys/kernel/security/apparmor/profiles')) &&
     !host.read('/etc/apparmor.d/local/usr.sbin.dnsmasq').includes(directory);
   // firewalld has this chain only while the setting is in effect.
-  const strict = await host.exec('nft', 'list', 'chain', 'inet', 'firewalld', 'filter_INPUT_dnat');
+  const firewalldChain = await host.exec(
+    'nft',
+    'list',
+    'chain',
+    'inet',
+    'firewalld',
+    'filter_INPUT_dnat',
+  );
   return {
     containers: facts.lookup.failure === undefined ? await lookUpWithRetries(facts, host) : [],
-    confinedFrom: isConfined ? directory : undefined,
-    hasStrictForwardPorts: strict.ok,
+    apparmorDeniedDir: isConfined ? directory : undefined,
+    hasStrictForwardPorts: firewalldChain.ok,
   };
 }
 
 async function lookUpWithRetries(facts: Facts, host: Host): Promise<readonly ContainerLookup[]> {
   for (let attempt = 1; ; attempt++) {
     const lookups = await lookUpContainers(facts, host);
-    const isLate = lookups.some(({ outcome }) => outcome === 'unnamed' || outcome === 'stale');
-    if (!isLate || attempt === attempts) return lookups;
+    const isNamePending = lookups.some(
+      ({ outcome }) => outcome === 'unnamed' || outcome === 'stale',
+    );
+    if (!isNamePending || attempt === maxAttempts) return lookups;
     await sleep(1000);
   }
 }
@@ -50,10 +63,10 @@ async function lookUpContainers(facts: Facts, host: Host): Promise<readonly Cont
   // Skip the pools without routes, whose containers do not send their queries through this host.
   const routed = facts.pools.filter(({ routes }) => routes !== 'none').map(({ name }) => name);
   const running = runningContainers(allocations.value.filter(({ pool }) => routed.includes(pool)));
-  const namesOf = Map.groupBy(names.value, ({ address }) => address);
+  const namesByAddress = Map.groupBy(names.value, ({ address }) => address);
   const isLimited = facts.agent.status?.notices?.some(({ code }) => code === 'dns-incomplete');
   const unnamed = running.find(
-    ({ allocation }) => allocation.network === 'docker' && !namesOf.has(allocation.address),
+    ({ allocation }) => allocation.network === 'docker' && !namesByAddress.has(allocation.address),
   );
   if (unnamed && !isLimited) return [{ outcome: 'unnamed', address: unnamed.allocation.address }];
   const samples = new Map<string, Promise<ContainerLookup>>();
@@ -62,11 +75,11 @@ async function lookUpContainers(facts: Facts, host: Host): Promise<readonly Cont
     .sort((a, b) => Number(a.isInternal) - Number(b.isInternal));
   for (const container of clients) {
     const { allocation, servers, gateway, isInternal } = container;
-    const own = namesOf.get(allocation.address)?.find(({ state }) => state === 'served');
+    const ownName = namesByAddress.get(allocation.address)?.find(({ state }) => state === 'served');
     // On an internal network the result depends on each container's `--dns`, which Docker's own server hides.
     const key = isInternal ? allocation.address : `${gateway} ${servers}`;
-    if (own !== undefined && !samples.has(key) && samples.size < maxLookups)
-      samples.set(key, lookUpInContainer(container, [own.name, own.address], host));
+    if (ownName !== undefined && !samples.has(key) && samples.size < maxLookups)
+      samples.set(key, lookUpInContainer(container, [ownName.name, ownName.address], host));
   }
   return Promise.all(samples.values());
 }
@@ -83,10 +96,11 @@ async function lookUpInContainer(
   host: Host,
 ): Promise<ContainerLookup> {
   const [name, address] = record;
-  const fromHost = await lookUp(onHost, ['127.0.0.1'], record);
+  const fromHost = await lookUp(hostNamespace, ['127.0.0.1'], record);
   if (fromHost.failure !== undefined) return { outcome: 'stale', name, detail: fromHost.failure };
-  const enter = ['nsenter', `--net=/proc/${pid}/ns/net`];
-  const exec: typeof onHost.exec = (command) => onHost.exec([...enter, ...command]);
+  const nsenterPrefix = ['nsenter', `--net=/proc/${pid}/ns/net`];
+  const exec: typeof hostNamespace.exec = (command) =>
+    hostNamespace.exec([...nsenterPrefix, ...command]);
   const { failure } = await lookUp({ exec }, servers, record);
   // A container that has ended meanwhile says nothing about names.
   if (failure === undefined || !host.exists(`/proc/${pid}/ns/net`)) return { outcome: 'resolves' };
@@ -94,13 +108,14 @@ async function lookUpInContainer(
     const server = await bridgeAddressFor(address);
     return { outcome: 'internal', name, ...(server && { server }) };
   }
-  const forwardedTo = servers[0] === dockerServer ? serversIn(host.read('/etc/resolv.conf')) : [];
+  const forwardedTo =
+    servers[0] === dockerServer ? parseNameServers(host.read('/etc/resolv.conf')) : [];
   return { outcome: 'name-server', name, detail: failure, servers: [...servers, ...forwardedTo] };
 }
 
 /** Returns this host's address on the link of a container. Undefined if it has none there. */
 async function bridgeAddressFor(address: string): Promise<string | undefined> {
-  const route = await onHost.exec(['ip', 'route', 'get', address]);
+  const route = await hostNamespace.exec(['ip', 'route', 'get', address]);
   return route.ok && !route.value.includes(' via ')
     ? / src (\S+)/.exec(route.value)?.[1]
     : undefined;

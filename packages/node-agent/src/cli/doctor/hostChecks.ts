@@ -11,14 +11,14 @@ import { carrierOf, innerPort } from '../../host/network/tunnel/carrier.ts';
 import { familyOf } from '../../support/addresses.ts';
 import { plural, shellQuote } from '../../support/text.ts';
 import type { Facts } from './facts.ts';
-import { type Finding, fault, fine, reported, skipped } from './findings.ts';
-import { type ForwardChain, fateOf, firewalldCommand } from './firewall/chains.ts';
+import { type Finding, fault, okFinding, skipped, toFinding } from './findings.ts';
+import { type ForwardChain, firewalldCommand, predictVerdict } from './firewall/chains.ts';
 import { blockingRestriction } from './firewall/restrictions.ts';
 import { ufwBlocks } from './firewall/ufw.ts';
 import type { Paths } from './packets/types.ts';
 
 /** The names of the sysctls for a bridge's proxy ARP and its delay. */
-export function bridgeSwitches(bridge: string): { readonly arp: string; readonly delay: string } {
+export function bridgeSysctls(bridge: string): { readonly arp: string; readonly delay: string } {
   return {
     arp: `net.ipv4.conf.${bridge}.proxy_arp`,
     delay: `net.ipv4.neigh.${bridge}.proxy_delay`,
@@ -26,13 +26,13 @@ export function bridgeSwitches(bridge: string): { readonly arp: string; readonly
 }
 
 /** Checks that this host forwards packets of the pools' address families. */
-export function checkForwarding({ pools, switches }: Facts): readonly Finding[] {
+export function checkForwarding({ pools, sysctls }: Facts): readonly Finding[] {
   const routed = pools.filter(({ routes }) => routes !== 'none');
   const families = new Set(routed.map(({ prefix }) => familyOf(prefix)));
   if (families.size === 0) families.add(4);
   return [...families].sort().map((family) => {
     const name = forwardingSwitches[family];
-    if (switches[name] !== '0') return fine(`${name} is on`);
+    if (sysctls[name] !== '0') return okFinding(`${name} is on`);
     return fault('forwarding-off', 'sysctl', { family, setting: name });
   });
 }
@@ -53,7 +53,7 @@ export function checkRoutes({
   const { status } = agent;
   const paths = packets.flatMap((network) => network.paths);
   const found = [
-    ...missing.map((entry) => reported('problem', entry)),
+    ...missing.map((entry) => toFinding('problem', entry)),
     ...checkTunnelFilter(agent),
     ...(status ? probes.flatMap((probe) => checkProbe(status, probe, paths, firewall)) : []),
   ];
@@ -64,7 +64,7 @@ export function checkRoutes({
   }
   if (others === undefined)
     return [skipped('the space of other hosts is known only while the agent runs')];
-  if (others.length === 0) return [fine('no other host has containers')];
+  if (others.length === 0) return [okFinding('no other host has containers')];
   if (!routeModeOf(config).writesRoutes) return [fault('routing', 'off', {})];
   return [fault('routing', 'not-restarted', { mode: config.routes })];
 }
@@ -97,16 +97,16 @@ function checkProbe(
   const answered = [probe, ...paths.flatMap(({ members }) => members)].flatMap(
     (each) => each.answered,
   );
-  const way = (mode: string, port?: number): string =>
+  const modeText = (mode: string, port?: number): string =>
     port ? `${mode} on UDP port ${port}` : mode;
-  const own = way(routes, tunnel?.port);
+  const ownMode = modeText(routes, tunnel?.port);
   // The agent's status reports a member that differs in encryption.
   const isOtherMode =
     routeModeOf({ routes }).encrypts !== routeModeOf({ routes: probe.mode }).encrypts;
   if (isOtherMode && waiting.some(({ cause }) => cause === 'encryption')) return [];
   if (isOtherMode || probe.port !== tunnel?.port) {
-    const mode = way(probe.mode, probe.port);
-    return [fault('routing', 'modes-differ', { name, mode, ownMode: own })];
+    const mode = modeText(probe.mode, probe.port);
+    return [fault('routing', 'modes-differ', { name, mode, ownMode })];
   }
   let hint =
     'check that its containers have a default route. Use routes: vxlan if the network between the hosts drops pool addresses';
@@ -117,39 +117,39 @@ function checkProbe(
     hint = `check on both hosts that BIRD or FRR runs, announces kernel table ${defaultExportTable} (or your export-table), and installs the routes that it learns`;
   const underlay = tunnel?.endpoints?.some(({ address }) => isIP(address) === 6) ? 6 : 4;
   const chains = firewall.filter(({ families }) => families.includes(underlay));
-  return [...Map.groupBy(addresses, isIP).values()].map((tried) => {
-    const reached = tried.find((address) => answered.includes(address));
-    if (reached !== undefined) return fine(`${reached} on ${name} answers through ${own}`);
+  return [...Map.groupBy(addresses, isIP).values()].map((probedAddresses) => {
+    const reached = probedAddresses.find((address) => answered.includes(address));
+    if (reached !== undefined) return okFinding(`${reached} on ${name} answers through ${ownMode}`);
     if (tunnel && chains.some((chain) => ufwBlocks(chain, tunnel.port)))
       return fault('routing', 'ufw-blocks', { name, port: tunnel.port });
-    return fault('routing', 'no-answer', { name, addresses: tried, mode: own, hint });
+    return fault('routing', 'no-answer', { name, addresses: probedAddresses, mode: ownMode, hint });
   });
 }
 
 /** Checks proxy ARP. Containers on a bridge treat the whole pool as on-link, so the host must answer for other nodes. */
-export function checkBridges({ cni, pools, switches }: Facts): readonly Finding[] {
+export function checkBridges({ cni, pools, sysctls }: Facts): readonly Finding[] {
   const bridged = cni.networks.flatMap(({ bridge, pools: names }) => {
     const shared = pools.filter((p) => names.includes(p.name) && p.subnet === 'pool');
     return bridge === undefined ? [] : [{ bridge, shared: shared.filter((p) => !p.routes) }];
   });
   return bridged.flatMap(({ bridge, shared }) => {
-    const { arp, delay } = bridgeSwitches(bridge);
-    const six = shared.filter((pool) => familyOf(pool.prefix) === 6);
-    const findings = six.map(({ name }) => fault('bridge', 'ipv6', { bridge, pool: name }));
-    if (six.length === shared.length) return findings;
-    const isSlow = !['0', ''].includes(switches[delay] ?? '');
-    if (switches[arp] === '') {
+    const { arp, delay } = bridgeSysctls(bridge);
+    const ipv6Pools = shared.filter((pool) => familyOf(pool.prefix) === 6);
+    const findings = ipv6Pools.map(({ name }) => fault('bridge', 'ipv6', { bridge, pool: name }));
+    if (ipv6Pools.length === shared.length) return findings;
+    const hasProxyDelay = !['0', ''].includes(sysctls[delay] ?? '');
+    if (sysctls[arp] === '') {
       return [...findings, skipped(`the bridge ${bridge} is created with its first container`)];
     }
-    if (switches[arp] === '0') {
-      const command = `sysctl -w ${shellQuote(arp)}=1${isSlow ? ` ${shellQuote(delay)}=0` : ''}`;
+    if (sysctls[arp] === '0') {
+      const command = `sysctl -w ${shellQuote(arp)}=1${hasProxyDelay ? ` ${shellQuote(delay)}=0` : ''}`;
       return [...findings, fault('bridge', 'no-proxy', { bridge, command })];
     }
-    if (isSlow) {
+    if (hasProxyDelay) {
       const command = `sysctl -w ${shellQuote(delay)}=0`;
       return [...findings, fault('bridge', 'slow-proxy', { bridge, command })];
     }
-    return [...findings, fine(`${bridge} answers ARP for containers of other hosts`)];
+    return [...findings, okFinding(`${bridge} answers ARP for containers of other hosts`)];
   });
 }
 
@@ -163,23 +163,27 @@ export function checkFirewall({ firewall, pools }: Facts): readonly Finding[] {
   if (firewall === undefined)
     return [skipped('reading the firewall needs root, and iptables or nft')];
   const findings = routed.flatMap((pool) => firewall.flatMap((chain) => checkChain(chain, pool)));
-  return findings.length > 0 ? findings : [fine('the firewall forwards packets within the pools')];
+  return findings.length > 0
+    ? findings
+    : [okFinding('the firewall forwards packets within the pools')];
 }
 
 function checkChain(chain: ForwardChain, { name, prefix: text }: Pool): readonly Finding[] {
   const prefix = prefixOf(text);
-  const fate = chain.families.includes(prefix.family) ? fateOf(chain, prefix) : 'accepted';
-  if (fate === 'accepted') return [];
-  const restriction = fate === 'dropped' ? blockingRestriction(chain, prefix) : undefined;
+  const verdict = chain.families.includes(prefix.family)
+    ? predictVerdict(chain, prefix)
+    : 'accepted';
+  if (verdict === 'accepted') return [];
+  const restriction = verdict === 'dropped' ? blockingRestriction(chain, prefix) : undefined;
   if (restriction) return [fault('firewall', 'rule-drops', { ...restriction, pool: name })];
   const { program, label, policy } = chain;
   const where = `${label} of ${program}${policy === 'drop' ? ' (policy DROP)' : ''}`;
   const ip = prefix.family === 4 ? 'ip' : 'ip6';
-  const insertion =
+  const insertCommand =
     program === 'nft'
       ? `nft insert rule ${label} ${ip} saddr ${text} ${ip} daddr ${text} accept`
       : `${program} -I FORWARD -s ${text} -d ${text} -j ACCEPT`;
-  const remedy = firewalldCommand(chain, text) ?? { command: insertion };
-  const cause = fate === 'dropped' ? 'drops' : 'may-drop';
+  const remedy = firewalldCommand(chain, text) ?? { command: insertCommand };
+  const cause = verdict === 'dropped' ? 'drops' : 'may-drop';
   return [fault('firewall', cause, { chain: where, pool: name, ...remedy })];
 }

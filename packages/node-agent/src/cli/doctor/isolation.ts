@@ -1,6 +1,6 @@
 /** Checks that the pools with `isolated=true` are as separate as their user expects. */
 import type { Facts } from './facts.ts';
-import { type Finding, fault, fine } from './findings.ts';
+import { type Finding, fault, okFinding } from './findings.ts';
 
 /** Reports an agent that writes no rules, and each network that joins an isolated pool with an open one. */
 export function checkIsolation(facts: Facts): readonly Finding[] {
@@ -23,5 +23,5 @@ export function checkIsolation(facts: Facts): readonly Finding[] {
     ({ part }) => part !== 'rules between pools' && part !== 'packet filter',
   );
   if (faults.length > 0 || !hasRules) return faults;
-  return isolated.map((name) => fine(`this host separates pool ${name} from the other pools`));
+  return isolated.map((name) => okFinding(`this host separates pool ${name} from the other pools`));
 }

@@ -8,17 +8,17 @@ import {
 } from '../../host/network/index.ts';
 import type { Host } from '../system/host.ts';
 import {
+  defaultTrials,
   type MissingModule,
   missingModules,
-  usualTrials,
   wireguardTrial,
 } from '../system/kernelModules.ts';
 import type { Facts } from './facts.ts';
-import { type Finding, fault, fine } from './findings.ts';
+import { type Finding, fault, okFinding } from './findings.ts';
 
 /** How long `doctor` waits for a running agent to repair a difference. A busy host needs several seconds. */
-const repairMs = 8_000;
-const pollMs = 1_000;
+const repairTimeoutMs = 8_000;
+const pollIntervalMs = 1_000;
 
 /** The parts of the kernel state that only add protection. Container traffic still flows without them. */
 const safeguards: readonly PartName[] = ['packet filter', 'blackholes', 'nftables rules'];
@@ -31,11 +31,11 @@ export async function gatherKernel(
   runDir: string,
   isRunning: boolean,
 ): Promise<readonly Difference[] | undefined> {
-  for (let waitedMs = 0; ; waitedMs += pollMs) {
+  for (let waitedMs = 0; ; waitedMs += pollIntervalMs) {
     const found = await kernelDifferences(runDir);
     const isRepairing = isRunning && found?.some(({ failure }) => failure === undefined);
-    if (!isRepairing || waitedMs >= repairMs) return found;
-    await sleep(pollMs);
+    if (!isRepairing || waitedMs >= repairTimeoutMs) return found;
+    await sleep(pollIntervalMs);
   }
 }
 
@@ -44,13 +44,13 @@ export async function gatherModules(runDir: string, host: Host): Promise<readonl
   const published = publishedState(runDir);
   if (published === undefined) return [];
   const hasFailed = published.failures['WireGuard device'] !== undefined;
-  return missingModules(host, hasFailed ? [...usualTrials, wireguardTrial] : usualTrials);
+  return missingModules(host, hasFailed ? [...defaultTrials, wireguardTrial] : defaultTrials);
 }
 
 /** Reports each part of the kernel state that is not as desired, unless `checkRoutes` explains the difference. */
 export function checkKernel({ kernel, pools, agent: { status } }: Facts): readonly Finding[] {
   if (kernel === undefined) return [];
-  if (kernel.length === 0) return [fine("the kernel has all of the agent's routes and rules")];
+  if (kernel.length === 0) return [okFinding("the kernel has all of the agent's routes and rules")];
   return kernel.flatMap(({ part, changes, failure }): Finding[] => {
     if (part === 'routes' && status?.waiting.some(({ code }) => code.startsWith('route')))
       return [];

@@ -21,6 +21,6 @@ export type ContainerLookup =
 export interface NameFacts {
   readonly containers: readonly ContainerLookup[];
   /** The directory of the hosts files, if AppArmor confines dnsmasq and no local rule mentions that directory. */
-  readonly confinedFrom?: string | undefined;
+  readonly apparmorDeniedDir?: string | undefined;
   readonly hasStrictForwardPorts: boolean;
 }

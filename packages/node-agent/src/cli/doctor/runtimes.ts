@@ -6,8 +6,8 @@ import { gatherNetworks } from '../system/networks.ts';
 import { networkName, type StoredNetwork } from '../system/runtime.ts';
 import { recordedRuntimes } from '../system/runtimeRecord.ts';
 import type { Facts, RuntimeFacts, RuntimeNetwork } from './facts.ts';
-import { type Finding, fault, fine } from './findings.ts';
-import { fateOf, outsidePrefix } from './firewall/chains.ts';
+import { type Finding, fault, okFinding } from './findings.ts';
+import { outsidePrefix, predictVerdict } from './firewall/chains.ts';
 import { gatherStopped } from './stoppedContainers.ts';
 
 /** Inspects the installed container runtimes, without calling any that the last `up` skipped. */
@@ -55,8 +55,8 @@ async function dockerRules(host: Host): Promise<RuntimeFacts['iptables']> {
     '/var/snap/docker/current/config/daemon.json',
     `/proc/${host.read('/run/docker.pid').trim()}/cmdline`,
   ].map((path) => host.read(path));
-  const optsOut = /\biptables\W+(false|0)|firewall-backend\W+nftables/;
-  if (settings.some((text) => optsOut.test(text))) return undefined;
+  const optOutPattern = /\biptables\W+(false|0)|firewall-backend\W+nftables/;
+  if (settings.some((text) => optOutPattern.test(text))) return undefined;
   // Try every backend of iptables, because Docker may not use the host's default.
   const programs = ['iptables-save', 'iptables-nft-save', 'iptables-legacy-save'];
   const saved = await Promise.all(programs.map((program) => host.exec(program)));
@@ -117,7 +117,7 @@ function checkRuntimeNetwork(runtime: RuntimeFacts): Finding {
   const isSetUp = isUnreachable && wasConfigured;
   if (obstacle !== undefined)
     return fault('runtime', 'unusable', { name, detail: obstacle, isSetUp });
-  if (hasNetwork) return fine(`${name} has a Hedgerow network`);
+  if (hasNetwork) return okFinding(`${name} has a Hedgerow network`);
   if (wasConfigured) return fault('runtime', 'network-removed', { name });
   return fault('runtime', 'no-network', { name, id });
 }
@@ -129,7 +129,7 @@ function checkDockerRules(
   if (iptables === undefined) return [];
   const forwardsAll = firewall
     ?.filter(({ families }) => families.includes(4))
-    .every((chain) => fateOf(chain, outsidePrefix[4]) === 'accepted');
+    .every((chain) => predictVerdict(chain, outsidePrefix[4]) === 'accepted');
   // While Docker's chains exist, report a FORWARD policy that accepts everything as advice instead of a warning. Docker
   // does not change that policy if IP forwarding was on before Docker started, which the user may intend.
   const level = iptables.hasChains ? 'ok' : 'warning';

@@ -6,19 +6,22 @@ import type { Diagnosed } from './findings.ts';
 /**
  * Returns the problems and warnings that `up` reports. A full pool is only a warning, since the host is set up
  * correctly. So are a failed DNS lookup and a `durable=only` pool that does not serve, because containers need neither.
- * On a host that `hasRun` before, so is a difference in encryption, because a cluster switches one host at a time.
+ * On a host that `hasAgentRun` before, so is a difference in encryption, because a cluster switches one host at a time.
  */
-export function diagnoseSetUp(facts: Facts, hasRun = false): Diagnosis {
+export function diagnoseSetUp(facts: Facts, hasAgentRun = false): Diagnosis {
   const all = diagnose(facts);
   const findings = all.findings
     .filter((each) => each.level === 'problem' || each.level === 'warning')
-    .map((each): Diagnosed => (isOnlyWarning(each, hasRun) ? { ...each, level: 'warning' } : each));
+    .map(
+      (each): Diagnosed =>
+        isOnlyWarning(each, hasAgentRun) ? { ...each, level: 'warning' } : each,
+    );
   const problems = findings.filter(({ level }) => level === 'problem').length;
   return { ...all, findings, problems, warnings: findings.length - problems };
 }
 
-function isOnlyWarning({ code, cause }: Diagnosed, hasRun: boolean): boolean {
-  if (code === 'route' && cause === 'encryption') return hasRun;
+function isOnlyWarning({ code, cause }: Diagnosed, hasAgentRun: boolean): boolean {
+  if (code === 'route' && cause === 'encryption') return hasAgentRun;
   // The holder to stop is usually on another host.
   if (code === 'duplicate' && cause === 'two-nodes') return true;
   if (code === 'dns-lookup' || code === 'names') return true;

@@ -1,7 +1,7 @@
 /** Reports where the tunnel sends, and the reasons for which its packets may not arrive there. */
 import { isIP } from 'node:net';
 import type { Facts } from './facts.ts';
-import { type Finding, fault, fine } from './findings.ts';
+import { type Finding, fault, okFinding } from './findings.ts';
 
 /** The most endpoints that `doctor` prints. */
 const maxListed = 8;
@@ -26,7 +26,7 @@ export function checkTunnel({
     });
   const findings = vpn.map(({ device, address, up }) =>
     up
-      ? fine(`the tunnel uses the VPN on ${device} (${address})`)
+      ? okFinding(`the tunnel uses the VPN on ${device} (${address})`)
       : fault('routing', 'vpn-down', { device, address }),
   );
   for (const { name, address, connectedAt, hasHandshake } of peers) {
@@ -51,6 +51,6 @@ export function checkTunnel({
   if (peers.length > maxListed) listed.push('and the others in "hedgerow status --json"');
   return [
     ...findings,
-    fine(`the ${encrypted ? 'encrypted ' : ''}tunnel sends to ${listed.join(', ')}`),
+    okFinding(`the ${encrypted ? 'encrypted ' : ''}tunnel sends to ${listed.join(', ')}`),
   ];
 }

@@ -6,8 +6,8 @@ import type { PoolReport } from '../../contract/pools.ts';
 import { familyOf } from '../../support/addresses.ts';
 import { type CniFiles, confDir, fileName, nomadDir } from './cniFiles.ts';
 import type { Content, Host } from './host.ts';
-import { writeOwn } from './ownFiles.ts';
-import { type NewNetwork, nameTaken, networkName, type Runtime } from './runtime.ts';
+import { writeOwnFiles } from './ownFiles.ts';
+import { type NewNetwork, nameTakenText, networkName, type Runtime } from './runtime.ts';
 import { binDir, commonVersion, findPlugin, standardPlugins } from './standardPlugins.ts';
 
 /**
@@ -19,11 +19,11 @@ const cniVersions = ['1.0.0', '0.4.0'];
 /** The container image in the example commands that `up` prints. */
 export const image = 'docker.io/library/busybox:latest';
 
-/** Finds containerd and Nomad. With `isOnly`, a host that has neither still gets a CNI network file. */
+/** Finds containerd and Nomad. With `needsFallback`, a host that has neither still gets a CNI network file. */
 export async function findCni(
   host: Host,
   files: CniFiles,
-  isOnly: boolean,
+  needsFallback: boolean,
 ): Promise<readonly Runtime[]> {
   const found: Runtime[] = [];
   if (host.isInstalled('containerd')) {
@@ -37,7 +37,7 @@ export async function findCni(
     const example = `restart the Nomad client, then run a job with network { mode = "cni/${networkName}" }`;
     found.push(await cniRuntime(host, files, { id: 'nomad', name: 'Nomad', example }));
   }
-  if (found.length > 0 || !isOnly) return found;
+  if (found.length > 0 || !needsFallback) return found;
   const example = `use the CNI network ${networkName}, or install Docker or Podman and repeat "hedgerow up"`;
   return [await cniRuntime(host, files, { id: 'cni', name: 'CNI', example })];
 }
@@ -54,21 +54,21 @@ function containerdExample(host: Host, hasOtherNetworks: boolean): string {
 export async function cniRuntime(
   host: Host,
   files: CniFiles,
-  about: Pick<Runtime, 'id' | 'name' | 'example'>,
+  identity: Pick<Runtime, 'id' | 'name' | 'example'>,
 ): Promise<Runtime> {
-  const directory = about.id === 'nomad' ? nomadDir : confDir;
+  const directory = identity.id === 'nomad' ? nomadDir : confDir;
   const existing = files.networks.find(
     ({ path, name }) => dirname(path) === directory && name === networkName,
   );
   const version = await commonVersion(host, cniVersions);
   const unsupported = version.ok ? undefined : version.error.message;
   return {
-    ...about,
+    ...identity,
     hasFile:
       host.exists(join(directory, fileName)) ||
       files.networks.some(({ path, usesHedgerow }) => usesHedgerow && dirname(path) === directory),
     ranges: [],
-    obstacle: existing?.usesHedgerow === false ? nameTaken : unsupported,
+    obstacle: existing?.usesHedgerow === false ? nameTakenText : unsupported,
     async create(target, wanted) {
       if (!version.ok) return version;
       const links = standardPlugins.map((plugin) =>
@@ -77,7 +77,7 @@ export async function cniRuntime(
       const network = existing
         ? {}
         : { [join(directory, fileName)]: networkText(wanted, version.value) };
-      return writeOwn(target, Object.assign(pluginLink(target), ...links, network));
+      return writeOwnFiles(target, Object.assign(pluginLink(target), ...links, network));
     },
   };
 }
@@ -99,12 +99,12 @@ export function ptpPlugin(pools: readonly Pick<PoolReport, 'name' | 'prefix'>[])
 function networkText({ pools, hasDns, mtu }: NewNetwork, cniVersion: string): string {
   const ptp = ptpPlugin(pools);
   const main = { ...ptp, mtu, ipam: { ...ptp.ipam, previousAddress: true } };
-  const naming = {
+  const dnsSettings = {
     capabilities: { ...main.capabilities, aliases: true },
     ipam: { ...main.ipam, dns: { search: [dnsDomain] } },
   };
   const plugins = [
-    hasDns ? { ...main, ...naming } : main,
+    hasDns ? { ...main, ...dnsSettings } : main,
     { type: 'portmap', capabilities: { portMappings: true } },
     // Add the loopback plugin, because Nomad does not bring up a container's loopback interface itself.
     { type: 'loopback' },
@@ -132,7 +132,7 @@ export function link(
  * True if `path` is a CNI plugin that one of the user's networks calls. If any network file is unreadable, every plugin
  * counts as needed.
  */
-export function isNeeded({ networks, unreadable }: CniFiles, path: string): boolean {
+export function isPluginNeeded({ networks, unreadable }: CniFiles, path: string): boolean {
   if (dirname(path) !== binDir) return false;
   return unreadable.length > 0 || networks.some(({ plugins }) => plugins.includes(basename(path)));
 }

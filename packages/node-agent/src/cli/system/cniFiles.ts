@@ -2,7 +2,7 @@
 import { join } from 'node:path';
 import { fileErrorText } from '../../support/fileErrorText.ts';
 import type { Host } from './host.ts';
-import { rangesIn, type UsedRange } from './ranges.ts';
+import { parseRanges, type UsedRange } from './ranges.ts';
 
 /** The directory with the network files of containerd, and of Podman on its CNI backend. */
 export const confDir = '/etc/cni/net.d';
@@ -64,7 +64,7 @@ function networkOf(path: string, json: unknown): CniNetwork {
     name: typeof name === 'string' ? name : undefined,
     plugins,
     usesHedgerow,
-    ranges: ranges.flatMap((range) => rangesIn(range, path, importer)),
+    ranges: ranges.flatMap((range) => parseRanges(range, path, importer)),
   };
 }
 

@@ -38,12 +38,12 @@ export async function dnsmasqObstacle(host: Host): Promise<string | undefined> {
 export async function dnsObstacle(host: Host): Promise<string | undefined> {
   const obstacle = await dnsmasqObstacle(host);
   if (obstacle !== undefined) return obstacle;
-  const tried = await host.exec(
+  const trial = await host.exec(
     'unshare',
     '--net',
     'nft',
     ...nftArguments(tableWith('trial', [dnsRules([])])),
   );
-  if (tried.ok) return undefined;
+  if (trial.ok) return undefined;
   return `nft refuses rules that need Linux 5.2 with the modules nft_ct, nft_chain_nat and nft_redir: ${installAdvice(host, ['kernel-modules'])}`;
 }

@@ -13,11 +13,11 @@ import { reconnectContainers } from './dockerReconnect.ts';
 import { placeholderLabel } from './dockerStopped.ts';
 import { type Host, systemctl } from './host.ts';
 import { networkPools } from './networkPools.ts';
-import { writeOwn } from './ownFiles.ts';
-import { rangesIn, type UsedRange } from './ranges.ts';
+import { writeOwnFiles } from './ownFiles.ts';
+import { parseRanges, type UsedRange } from './ranges.ts';
 import {
   type NewNetwork,
-  nameTaken,
+  nameTakenText,
   networkName,
   ownLabel,
   type Runtime,
@@ -58,17 +58,20 @@ export async function findDocker(host: Host): Promise<readonly Runtime[]> {
   const listed = await inspectNetworks(host);
   const networks = listed.ok ? rowsOf<Network>(listed.value) : [];
   const others = networks.filter(({ IPAM }) => IPAM.Driver !== 'hedgerow');
-  const own = networks.filter((each) => !others.includes(each));
-  const stored = await Promise.all(own.map((each) => describe(host, each)));
-  const existing = networkOfUp(own, own.length > 0 ? await chosenPools(host) : undefined);
-  const clash = others.some(({ Name }) => Name === networkName) ? nameTaken : undefined;
+  const ownNetworks = networks.filter((each) => !others.includes(each));
+  const stored = await Promise.all(ownNetworks.map((each) => describe(host, each)));
+  const existing = findUpNetwork(
+    ownNetworks,
+    ownNetworks.length > 0 ? await chosenPools(host) : undefined,
+  );
+  const nameConflict = others.some(({ Name }) => Name === networkName) ? nameTakenText : undefined;
   const createdByUp = networks.filter(isCreatedByUp).map(({ Name }) => Name);
   return [
     {
       id: 'docker',
       name: 'Docker',
       ranges: others.flatMap(rangesOf),
-      obstacle: listed.ok ? clash : listed.error.message,
+      obstacle: listed.ok ? nameConflict : listed.error.message,
       isUnreachable: !listed.ok,
       example: `docker run --rm -it --network ${existing?.Name ?? networkName} busybox`,
       stored: stored.find(({ name }) => name === existing?.Name),
@@ -76,7 +79,7 @@ export async function findDocker(host: Host): Promise<readonly Runtime[]> {
       async create(target, network) {
         const driver = await installDriver(target);
         if (!driver.ok) return driver;
-        const reused = networkOfUp(own, network.pools);
+        const reused = findUpNetwork(ownNetworks, network.pools);
         const ready = await (reused
           ? checkBackend(target, reused)
           : createNetwork(target, network));
@@ -98,13 +101,13 @@ function isCreatedByUp({ Name, Labels }: Network): boolean {
  * Finds the network of `up` among those that use the driver. Another bridge on its pool takes its place, because Docker
  * allows only one bridge for a subnet. While the pools are unknown, any bridge may be that one.
  */
-function networkOfUp(
-  own: readonly Network[],
+function findUpNetwork(
+  ownNetworks: readonly Network[],
   pools: readonly PoolReport[] | undefined,
 ): Network | undefined {
-  const bridges = own.filter(({ Driver }) => Driver === 'bridge');
+  const bridges = ownNetworks.filter(({ Driver }) => Driver === 'bridge');
   const named = bridges.find((each) => each.Name === networkName || bridgeOf(each) === bridgeName);
-  return named ?? bridges.find((each) => pools?.some((pool) => uses(each, pool)) ?? true);
+  return named ?? bridges.find((each) => pools?.some((pool) => usesPool(each, pool)) ?? true);
 }
 
 /** Returns the pools for the networks of `up`, or undefined if the agent does not answer. */
@@ -116,7 +119,7 @@ async function chosenPools(host: Host): Promise<readonly PoolReport[] | undefine
   return chosen.ok ? chosen.value : undefined;
 }
 
-function uses(network: Network, pool: Pick<PoolReport, 'prefix'>): boolean {
+function usesPool(network: Network, pool: Pick<PoolReport, 'prefix'>): boolean {
   return rangesOf(network).some(({ prefix }) => overlaps(prefix, prefixOf(pool.prefix)));
 }
 
@@ -124,7 +127,7 @@ async function describe(host: Host, network: Network): Promise<StoredNetwork> {
   const { Name: name, Driver, Internal = false, Options } = network;
   return {
     name,
-    uses: (pool) => uses(network, pool),
+    uses: (pool) => usesPool(network, pool),
     fits: (pool) => rangesOf(network).some(({ prefix }) => fitsPool(prefix, pool)),
     removal: `docker network rm ${name}`,
     isInternal: Internal,
@@ -152,17 +155,17 @@ function bridgeOf({ Id = '', Options }: Network): string {
 
 function rangesOf({ Name, IPAM }: Network): readonly UsedRange[] {
   return (IPAM.Config ?? []).flatMap(({ Subnet = '' }) =>
-    rangesIn(Subnet, `the Docker network ${Name}`, 'docker'),
+    parseRanges(Subnet, `the Docker network ${Name}`, 'docker'),
   );
 }
 
 async function installDriver(host: Host): Promise<Result<unknown>> {
-  const isKnown = ['/usr/lib', '/etc'].some((top) =>
-    host.exists(`${top}/docker/plugins/hedgerow.spec`),
+  const isKnown = ['/usr/lib', '/etc'].some((root) =>
+    host.exists(`${root}/docker/plugins/hedgerow.spec`),
   );
   const spec = '/etc/docker/plugins/hedgerow.spec';
   const address = `unix://${defaultSocket}\n`;
-  const written = writeOwn(host, {
+  const written = writeOwnFiles(host, {
     ...(!isKnown && { [spec]: address }),
     // Write a second copy for Docker's snap, which has an /etc/docker of its own.
     ...(host.exists(snapCommand) && { [`/var/snap/docker/current${spec}`]: address }),

@@ -7,11 +7,11 @@ import { ok, type Result, refuse } from '@hedgerow/core';
 import type { Host } from './host.ts';
 
 const gatewayMode = 'gateway_mode_ipv4';
-const unfiltered = 'nat-unprotected';
+const unfilteredMode = 'nat-unprotected';
 
 /** Returns the bridge options that the daemon's firewall backend needs. */
 export async function backendOptions(host: Host): Promise<readonly string[]> {
-  return (await usesNftables(host)) ? [`${gatewayMode}=${unfiltered}`] : [];
+  return (await usesNftables(host)) ? [`${gatewayMode}=${unfilteredMode}`] : [];
 }
 
 /** Returns the option that a bridge network with these options lacks for the daemon's firewall backend, if any. */
@@ -20,8 +20,8 @@ export async function missingOption(
   options: Readonly<Record<string, string>> = {},
 ): Promise<string | undefined> {
   const key = `com.docker.network.bridge.${gatewayMode}`;
-  if (options[key] === unfiltered || !(await usesNftables(host))) return undefined;
-  return `${key}=${unfiltered}`;
+  if (options[key] === unfilteredMode || !(await usesNftables(host))) return undefined;
+  return `${key}=${unfilteredMode}`;
 }
 
 /**
@@ -35,7 +35,7 @@ export async function checkBackend(
   if ((await missingOption(host, Options)) === undefined) return ok(undefined);
   return refuse(
     'install',
-    `Docker's nftables backend drops packets from other hosts to the network ${Name}, which lacks ${gatewayMode}=${unfiltered}. Remove its containers, run "docker network rm ${Name}", and repeat "hedgerow up".`,
+    `Docker's nftables backend drops packets from other hosts to the network ${Name}, which lacks ${gatewayMode}=${unfilteredMode}. Remove its containers, run "docker network rm ${Name}", and repeat "hedgerow up".`,
   );
 }
 

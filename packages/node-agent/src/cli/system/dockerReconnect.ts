@@ -11,12 +11,12 @@ import { listed } from '../../support/text.ts';
 import {
   isDisconnected,
   placeholderLabel,
-  type Stopped,
-  surveyContainers,
+  type StoppedContainer,
+  scanContainers,
 } from './dockerStopped.ts';
 import type { Host } from './host.ts';
 
-interface Inspected {
+interface InspectedContainer {
   /** `MacAddress` is the address that the user chose for the network `NetworkMode`. */
   readonly Config: { readonly MacAddress?: string };
   readonly HostConfig: { readonly NetworkMode: string };
@@ -30,21 +30,21 @@ const userFields = ['Aliases', 'IPAMConfig', 'Links', 'DriverOpts', 'GwPriority'
 
 /** Reconnects all such containers, and leaves them stopped. A failure is only a warning, because the network works. */
 export async function reconnectContainers(host: Host): Promise<void> {
-  const found = await surveyContainers(host);
+  const found = await scanContainers(host);
   if (!found.ok) {
     host.notify(`warning: cannot check Docker's stopped containers: ${found.error.message}`);
     return;
   }
   const placeholders = new Set<string>();
   for (const container of found.value.stopped.filter(isDisconnected)) {
-    const { name, stale, networks } = container;
-    const targets = stale.length > 0 ? stale : networks;
-    const what = `the stopped container ${name} to the network${targets.length > 1 ? 's' : ''} ${listed(targets)}`;
+    const { name, staleNetworks, networks } = container;
+    const targets = staleNetworks.length > 0 ? staleNetworks : networks;
+    const description = `the stopped container ${name} to the network${targets.length > 1 ? 's' : ''} ${listed(targets)}`;
     const done = await repair(host, container, placeholders);
     host.notify(
       done.ok
-        ? `note: reconnected ${what}`
-        : `warning: cannot reconnect ${what}: ${done.error.message}. Create the container again`,
+        ? `note: reconnected ${description}`
+        : `warning: cannot reconnect ${description}: ${done.error.message}. Create the container again`,
     );
   }
   for (const name of found.value.unusedPlaceholders) {
@@ -57,31 +57,31 @@ export async function reconnectContainers(host: Host): Promise<void> {
 /** `placeholders` collects those that this run has created, because containers share them. */
 async function repair(
   host: Host,
-  container: Stopped,
+  container: StoppedContainer,
   placeholders: Set<string>,
 ): Promise<Result<unknown>> {
-  for (const network of container.stale) {
+  for (const network of container.staleNetworks) {
     const done = await reconnect(host, container, network);
     if (!done.ok) return done;
   }
-  const { lostMode } = container;
-  if (lostMode === undefined || placeholders.has(lostMode)) return ok(undefined);
+  const { staleNetworkMode } = container;
+  if (staleNetworkMode === undefined || placeholders.has(staleNetworkMode)) return ok(undefined);
   const created = await host.callDocker('/networks/create', {
-    Name: lostMode,
+    Name: staleNetworkMode,
     ConfigOnly: true,
     Labels: { [placeholderLabel]: 'true' },
   });
   if (!created.ok) return created;
-  placeholders.add(lostMode);
+  placeholders.add(staleNetworkMode);
   host.notify(
-    `note: created the empty Docker network ${lostMode}. Keep it: containers that refer to this former id need it to start`,
+    `note: created the empty Docker network ${staleNetworkMode}. Keep it: containers that refer to this former id need it to start`,
   );
   return created;
 }
 
 async function reconnect(
   host: Host,
-  { id, name }: Stopped,
+  { id, name }: StoppedContainer,
   network: string,
 ): Promise<Result<void>> {
   const daemon = await host.callDocker<{ Version: string }>('/version');
@@ -89,7 +89,7 @@ async function reconnect(
   const major = Number.parseInt(daemon.value.Version, 10);
   // API 1.52 no longer shows the chosen MAC address of a stopped container.
   const path = `${major >= 29 ? '/v1.51' : ''}/containers/${id}/json`;
-  const before = await host.callDocker<Inspected>(path);
+  const before = await host.callDocker<InspectedContainer>(path);
   if (!before.ok) return before;
   const { Config, HostConfig, NetworkSettings } = before.value;
   const endpoint = NetworkSettings.Networks[network] ?? {};
@@ -111,6 +111,6 @@ async function reconnect(
 /** Docker 24 and older store the MAC address outside the endpoint. Docker 25 to 28 drop it, but may still show it. */
 async function hasLostMac(host: Host, major: number, path: string): Promise<boolean> {
   if (major < 29) return major >= 25;
-  const after = await host.callDocker<Inspected>(path);
+  const after = await host.callDocker<InspectedContainer>(path);
   return after.ok && !after.value.Config.MacAddress;
 }

@@ -6,21 +6,21 @@ import type { Host } from './host.ts';
 export const placeholderLabel = 'hedgerow.placeholder';
 
 /** A stopped container, and the removed networks that it refers to. */
-export interface Stopped {
+export interface StoppedContainer {
   readonly id: string;
   readonly name: string;
   /** Its networks that use Hedgerow's driver. */
   readonly networks: readonly string[];
   /** Those of `networks` that were created again, and that the container still knows by their former id. */
-  readonly stale: readonly string[];
+  readonly staleNetworks: readonly string[];
   /** Its network mode, if that is the former id of one of `networks`, and has no placeholder. */
-  readonly lostMode: string | undefined;
+  readonly staleNetworkMode: string | undefined;
   /** Its networks that no longer exist. Docker does not record which driver they used. */
   readonly removed: readonly string[];
 }
 
-interface Survey {
-  readonly stopped: readonly Stopped[];
+interface ContainerScan {
+  readonly stopped: readonly StoppedContainer[];
   /** The names of the placeholders that no container needs any more. */
   readonly unusedPlaceholders: readonly string[];
 }
@@ -43,7 +43,7 @@ interface Container {
 }
 
 /** Compares Docker's containers with its networks. Code: `engine`. */
-export async function surveyContainers(host: Host): Promise<Result<Survey>> {
+export async function scanContainers(host: Host): Promise<Result<ContainerScan>> {
   const networks = await host.callDocker<readonly Network[]>('/networks');
   if (!networks.ok) return networks;
   const containers = await host.callDocker<readonly Container[]>('/containers/json?all=1');
@@ -60,32 +60,33 @@ export async function surveyContainers(host: Host): Promise<Result<Survey>> {
 }
 
 /** True if the container cannot start until `up` reconnects it. */
-export function isDisconnected({ stale, lostMode }: Stopped): boolean {
-  return stale.length > 0 || lostMode !== undefined;
+export function isDisconnected({ staleNetworks, staleNetworkMode }: StoppedContainer): boolean {
+  return staleNetworks.length > 0 || staleNetworkMode !== undefined;
 }
 
-function describe(container: Container, all: readonly Network[]): Stopped {
+function describe(container: Container, all: readonly Network[]): StoppedContainer {
   const endpoints = container.NetworkSettings?.Networks ?? {};
   const names = Object.keys(endpoints);
   const hasId = (id: string): boolean => all.some(({ Id }) => Id === id);
-  const named = (name: string): Network | undefined => all.find(({ Name }) => Name === name);
-  const networks = names.filter((name) => named(name)?.IPAM?.Driver === 'hedgerow');
+  const networkByName = (name: string): Network | undefined =>
+    all.find(({ Name }) => Name === name);
+  const networks = names.filter((name) => networkByName(name)?.IPAM?.Driver === 'hedgerow');
   const mode = container.HostConfig?.NetworkMode ?? '';
-  const isModeMissing = isNetworkId(mode) && !hasId(mode) && !named(mode);
-  const isOfOther = names.some(
+  const isModeMissing = isNetworkId(mode) && !hasId(mode) && !networkByName(mode);
+  const isOtherDriver = names.some(
     (name) => !networks.includes(name) && endpoints[name]?.NetworkID === mode,
   );
   return {
     id: container.Id,
     name: container.Names?.[0]?.split('/').at(-1) ?? container.Id,
     networks,
-    stale: networks.filter((name) => {
+    staleNetworks: networks.filter((name) => {
       // An endpoint that has never started has no id yet, and finds its network by name.
       const stored = endpoints[name]?.NetworkID;
       return stored && !hasId(stored);
     }),
-    lostMode: isModeMissing && networks.length > 0 && !isOfOther ? mode : undefined,
-    removed: names.filter((name) => !named(name) && !isNetworkId(name)),
+    staleNetworkMode: isModeMissing && networks.length > 0 && !isOtherDriver ? mode : undefined,
+    removed: names.filter((name) => !networkByName(name) && !isNetworkId(name)),
   };
 }
 

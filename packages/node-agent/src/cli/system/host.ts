@@ -75,7 +75,7 @@ export interface LocalNode {
   keepsDurable(): Promise<boolean>;
   /** The names of the containers that have addresses. Needs no agent. */
   containers(): Promise<readonly string[]>;
-  found(pools: readonly string[]): Promise<Result<unknown>>;
+  foundCluster(pools: readonly string[]): Promise<Result<unknown>>;
   join(token: string, waitMs: number): Promise<Result<unknown>>;
   /** Has this member dial the addresses in a token. */
   reconnect(token: string): Promise<void>;
@@ -109,7 +109,7 @@ export function hasService(host: Host): boolean {
   const units = ['/etc', '/usr/local/lib', '/usr/lib', '/lib'];
   return (
     host.exists('/run/systemd/system') &&
-    units.some((top) => host.exists(`${top}/systemd/system/hedgerow.service`))
+    units.some((root) => host.exists(`${root}/systemd/system/hedgerow.service`))
   );
 }
 

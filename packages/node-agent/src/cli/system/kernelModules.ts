@@ -2,7 +2,7 @@
 
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { routeModeOf } from '../../host/network/index.ts';
-import { truthOf } from '../config/values.ts';
+import { parseBoolean } from '../config/values.ts';
 import type { Host } from './host.ts';
 import { installAdvice } from './packages.ts';
 
@@ -16,13 +16,17 @@ export interface MissingModule {
   readonly remedy: string;
 }
 
-type Trial = readonly [module: string, use: ModuleUse, command: string];
+type ModuleTrial = readonly [module: string, use: ModuleUse, command: string];
 
 /** A trial loads its module, so this one runs only on a host that is to encrypt. */
-export const wireguardTrial: Trial = ['wireguard', 'tunnel', 'ip link add trial type wireguard'];
+export const wireguardTrial: ModuleTrial = [
+  'wireguard',
+  'tunnel',
+  'ip link add trial type wireguard',
+];
 
 /** The trials that run on every host. */
-export const usualTrials: readonly Trial[] = [
+export const defaultTrials: readonly ModuleTrial[] = [
   ['veth', 'containers', 'ip link add trial type veth'],
   ['vxlan', 'tunnel', 'ip link add trial type vxlan id 1 dstport 4789'],
   ['xt_comment', 'forwarding', 'iptables -w -A FORWARD -m comment --comment trial'],
@@ -32,21 +36,22 @@ export const usualTrials: readonly Trial[] = [
 ];
 
 /** Matches the errors that mean a missing kernel module. Others, such as a lack of privileges, say nothing about it. */
-const unsupported = /Unknown device type|not supported|Couldn't load|No chain\/target\/match/;
+const unsupportedPattern =
+  /Unknown device type|not supported|Couldn't load|No chain\/target\/match/;
 
 /**
  * Finds missing kernel modules by using each in an empty network namespace. Returns none if it cannot run these tests.
  */
 export async function missingModules(
   host: Host,
-  trials: readonly Trial[] = usualTrials,
+  trials: readonly ModuleTrial[] = defaultTrials,
 ): Promise<readonly MissingModule[]> {
-  const tried = trials.map(async ([module, use, command]) => {
+  const results = trials.map(async ([module, use, command]) => {
     const result = await host.exec('unshare', '--net', ...command.split(' '));
-    if (result.ok || !unsupported.test(result.error.message)) return [];
+    if (result.ok || !unsupportedPattern.test(result.error.message)) return [];
     return { module, use, remedy: remedyFor(host, module) };
   });
-  return (await Promise.all(tried)).flat();
+  return (await Promise.all(results)).flat();
 }
 
 function remedyFor(host: Host, module: string): string {
@@ -65,7 +70,7 @@ export function neededModules(
   const isUsed = {
     containers: true,
     tunnel: routeModeOf({ routes: String(routes) }).hasTunnel,
-    forwarding: truthOf(String(forwarding)),
+    forwarding: parseBoolean(String(forwarding)),
   };
   return modules.filter(({ use }) => isUsed[use]);
 }

@@ -6,17 +6,17 @@ import { familyOf } from '../../support/addresses.ts';
 type Pools = readonly PoolReport[];
 
 /** True if containers on this host can get new addresses from the pool. */
-export function serves(pool: PoolReport): boolean {
+export function servesHost(pool: PoolReport): boolean {
   return !pool.durable && !pool.disabled && !pool.outsideZone;
 }
 
 /** One routed pool of each family that serves this zone, preferably `default` and `default6`. Code: `install`. */
 export function networkPools(all: Pools): Result<Pools> {
   const routed = all.filter(({ routes, disabled }) => routes !== 'none' && !disabled);
-  const serving = routed.filter(serves);
+  const servingPools = routed.filter(servesHost);
   // An isolated pool is meant for a network of its own, so use one only by its name, or if there is no other pool.
-  const general = serving.filter((pool) => !pool.isolated || isDefault(pool));
-  const candidates = general.length > 0 ? general : serving;
+  const generalPools = servingPools.filter((pool) => !pool.isolated || isDefault(pool));
+  const candidates = generalPools.length > 0 ? generalPools : servingPools;
   const chosen = [4, 6].flatMap((family) => {
     const pools = candidates.filter(({ prefix }) => familyOf(prefix) === family);
     return pools.find(isDefault) ?? pools[0] ?? [];

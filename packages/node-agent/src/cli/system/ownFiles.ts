@@ -14,33 +14,33 @@ import type { Content, Host } from './host.ts';
  */
 const recordFile = '/etc/hedgerow/up.sums';
 
-function lineOf(path: string, content: Content): string {
+function checksumLine(path: string, content: Content): string {
   return `${hash('sha256', JSON.stringify(content))} ${path}`;
 }
 
-function recorded(host: Host): readonly string[] {
+function recordedChecksums(host: Host): readonly string[] {
   return host.read(recordFile).match(/^[0-9a-f]{64} \/.+$/gm) ?? [];
 }
 
 /** True if something is at this path that `up` did not put there. */
-export function isUsers(host: Host, path: string): boolean {
+export function isUserFile(host: Host, path: string): boolean {
   const content = host.contentAt(path);
   if (content === undefined) return false;
-  return !recorded(host).includes(lineOf(path, content));
+  return !recordedChecksums(host).includes(checksumLine(path, content));
 }
 
 /** The paths that `up` has written. */
 export function ownPaths(host: Host): readonly string[] {
-  return [...new Set(recorded(host).map((line) => line.slice(line.indexOf('/'))))];
+  return [...new Set(recordedChecksums(host).map((line) => line.slice(line.indexOf('/'))))];
 }
 
 /** Writes the files in order, except those of the user. Code: `install`. */
-export function writeOwn(host: Host, files: Readonly<Record<string, Content>>): Result<void> {
+export function writeOwnFiles(host: Host, files: Readonly<Record<string, Content>>): Result<void> {
   for (const [path, content] of Object.entries(files)) {
-    if (host.read(path) === content || keeps(host, path)) continue;
-    const lines = new Set([...recorded(host), lineOf(path, content)]);
-    const noted = host.write(recordFile, `${[...lines].join('\n')}\n`);
-    if (!noted.ok) return noted;
+    if (host.read(path) === content || warnIfUserFile(host, path)) continue;
+    const lines = new Set([...recordedChecksums(host), checksumLine(path, content)]);
+    const listed = host.write(recordFile, `${[...lines].join('\n')}\n`);
+    if (!listed.ok) return listed;
     const written = host.write(path, content);
     if (!written.ok) return written;
   }
@@ -48,13 +48,13 @@ export function writeOwn(host: Host, files: Readonly<Record<string, Content>>): 
 }
 
 /** Removes these files unless the user has edited them, and then `recordFile`, the list of what `up` wrote. */
-export function removeOwn(host: Host, paths: readonly string[]): void {
-  for (const path of paths) if (!keeps(host, path)) host.remove(path);
+export function removeOwnFiles(host: Host, paths: readonly string[]): void {
+  for (const path of paths) if (!warnIfUserFile(host, path)) host.remove(path);
   host.remove(recordFile);
 }
 
-function keeps(host: Host, path: string): boolean {
-  if (!isUsers(host, path)) return false;
+function warnIfUserFile(host: Host, path: string): boolean {
+  if (!isUserFile(host, path)) return false;
   host.notify(`warning: kept ${path} as it is, because you wrote or edited it`);
   return true;
 }

@@ -1,15 +1,15 @@
 /** Advice on installing what the host lacks, in the terms of its package manager. */
 import type { Host } from './host.ts';
 
-interface Manager {
+interface PackageManager {
   readonly program: string;
   readonly install: string;
-  /** The packages whose names differ from `usualNames`. */
+  /** The packages whose names differ from `defaultPackageNames`. */
   readonly names: Readonly<Record<string, string>>;
 }
 
 /** The usual package name for each requirement. A program that is not listed is in the package of its own name. */
-const usualNames: Manager['names'] = {
+const defaultPackageNames: PackageManager['names'] = {
   ip: 'iproute2',
   nft: 'nftables',
   wg: 'wireguard-tools',
@@ -31,7 +31,7 @@ const redHat = {
   'kernel-modules': 'kernel-modules-extra-$(uname -r)',
 };
 
-const managers: readonly Manager[] = [
+const managers: readonly PackageManager[] = [
   { program: 'zypper', install: 'zypper install', names: { 'kernel-modules': 'kernel-default' } },
   { program: 'apt-get', install: 'apt install', names: debian },
   { program: 'dnf', install: 'dnf install', names: redHat },
@@ -41,14 +41,20 @@ const managers: readonly Manager[] = [
 ];
 
 /**
- * Returns advice on installing packages, such as `run "dnf install iproute"`. Each item of `needs` is a program's name,
+ * Returns advice on installing packages, such as `run "dnf install iproute"`. Each item of `requirements` is a program's name,
  * `cni-plugins` or `kernel-modules`.
  */
-export function installAdvice(host: Host, needs: readonly string[]): string {
+export function installAdvice(host: Host, requirements: readonly string[]): string {
   const manager = managers.find(({ program }) => host.isInstalled(program));
   const isUbuntu = /^ID(_LIKE)?=.*ubuntu/m.test(host.read('/etc/os-release'));
-  const names: Manager['names'] = { ...usualNames, ...manager?.names, ...(isUbuntu && ubuntu) };
-  const packages = [...new Set(needs.map((need) => names[need] ?? need))];
+  const names: PackageManager['names'] = {
+    ...defaultPackageNames,
+    ...manager?.names,
+    ...(isUbuntu && ubuntu),
+  };
+  const packages = [
+    ...new Set(requirements.map((requirement) => names[requirement] ?? requirement)),
+  ];
   return manager === undefined
     ? `install ${packages.join(' and ')} with this host's package manager`
     : `run "${manager.install} ${packages.join(' ')}"`;

@@ -4,11 +4,11 @@ import { rowsOf } from '../../host/network/kernel/runIp.ts';
 import { cniRuntime, image, link, pluginLink } from './cni.ts';
 import type { CniFiles } from './cniFiles.ts';
 import type { Host } from './host.ts';
-import { writeOwn } from './ownFiles.ts';
-import { rangesIn } from './ranges.ts';
+import { writeOwnFiles } from './ownFiles.ts';
+import { parseRanges } from './ranges.ts';
 import {
   type NewNetwork,
-  nameTaken,
+  nameTakenText,
   networkName,
   ownLabel,
   type Runtime,
@@ -26,13 +26,13 @@ interface PodmanNetwork {
   readonly labels?: Readonly<Record<string, string>>;
 }
 
-const about = {
+const podmanIdentity = {
   id: 'podman',
   name: 'Podman',
   example: `podman run --rm -it --network ${networkName} ${image}`,
 } as const;
 
-const tooOld =
+const tooOldText =
   'the driver needs Podman 4.5. Upgrade, or select the CNI backend (docs/how-to/cni-runtimes.md#podman)';
 
 /** Describes this host's Podman and its networks. Returns an empty list if Podman is not installed. */
@@ -43,32 +43,35 @@ export async function findPodman(host: Host, files: CniFiles): Promise<readonly 
     'info',
     '--format={{.Host.NetworkBackend}} {{.Version.Version}}',
   );
-  if (!info.ok) return [unreachable(info.error.message)];
+  if (!info.ok) return [unreachableRuntime(info.error.message)];
   const [backend, version = ''] = info.value.split(' ');
-  if (backend === 'cni') return [await cniRuntime(host, files, about)];
+  if (backend === 'cni') return [await cniRuntime(host, files, podmanIdentity)];
   const listed = await host.exec('podman', 'network', 'ls', '--format=json');
-  if (!listed.ok) return [unreachable(listed.error.message)];
+  if (!listed.ok) return [unreachableRuntime(listed.error.message)];
   const networks = rowsOf<PodmanNetwork>(listed.value);
-  if (/^4\.[0-4]\./.test(version)) return [withDriver(networks, tooOld)];
+  if (/^4\.[0-4]\./.test(version)) return [netavarkRuntime(networks, tooOldText)];
   const isTaken = networks.some(
     ({ name, driver }) => name === networkName && driver !== 'hedgerow',
   );
-  if (isTaken) return [withDriver(networks, nameTaken)];
+  if (isTaken) return [netavarkRuntime(networks, nameTakenText)];
   const plugins = await commonVersion(host, ['1.0.0']);
-  return [withDriver(networks, plugins.ok ? undefined : plugins.error.message)];
+  return [netavarkRuntime(networks, plugins.ok ? undefined : plugins.error.message)];
 }
 
-function unreachable(why: string): Runtime {
-  return { ...withDriver([], `${why}. Fix this`), isUnreachable: true };
+function unreachableRuntime(why: string): Runtime {
+  return { ...netavarkRuntime([], `${why}. Fix this`), isUnreachable: true };
 }
 
-function withDriver(networks: readonly PodmanNetwork[], obstacle: string | undefined): Runtime {
+function netavarkRuntime(
+  networks: readonly PodmanNetwork[],
+  obstacle: string | undefined,
+): Runtime {
   const others = networks.filter(({ driver }) => driver !== 'hedgerow');
   const existing = networks.find(({ name }) => name === networkName);
   return {
-    ...about,
+    ...podmanIdentity,
     ranges: others.flatMap(({ name, subnets }) =>
-      (subnets ?? []).flatMap(({ subnet }) => rangesIn(subnet, `the Podman network ${name}`)),
+      (subnets ?? []).flatMap(({ subnet }) => parseRanges(subnet, `the Podman network ${name}`)),
     ),
     obstacle,
     stored: existing && describe(existing),
@@ -104,7 +107,7 @@ function installDriver(host: Host): Result<void> {
   const driver = isPackaged
     ? {}
     : link(host, '/usr/local/lib/netavark/hedgerow', host.programPath('hedgerow'));
-  return writeOwn(host, { ...pluginLink(host), ...driver });
+  return writeOwnFiles(host, { ...pluginLink(host), ...driver });
 }
 
 function createNetwork(host: Host, { pools, mtu }: NewNetwork): Promise<Result<unknown>> {

@@ -29,7 +29,7 @@ export interface UsedRange {
 }
 
 /** Every CIDR in plain text, such as `10.1.0.5-10.1.0.9/24`. Host bits are ignored, as other allocators ignore them. */
-export function rangesIn(text: string, user: string, importer?: string): readonly UsedRange[] {
+export function parseRanges(text: string, user: string, importer?: string): readonly UsedRange[] {
   return [...text.matchAll(/([0-9a-f.:]+)\/(\d+)/gi)].flatMap(([, first = '', length]) => {
     const address = parseAddress(first);
     if (!address.ok || Number(length) > bitsOf(address.value.family)) return [];
@@ -46,7 +46,7 @@ export async function hostRanges(host: Host): Promise<Result<readonly UsedRange[
   if (!listed.ok) return listed;
   const routes = rowsOf<{ dst: string; dev?: string; gateway?: string }>(listed.value)
     .flatMap(({ dst, dev = 'no device', gateway }) =>
-      rangesIn(asCidr(dst), `a route on ${dev}`).map((range) => ({
+      parseRanges(asCidr(dst), `a route on ${dev}`).map((range) => ({
         ...range,
         device: dev,
         isRemote: gateway !== undefined,
@@ -57,9 +57,9 @@ export async function hostRanges(host: Host): Promise<Result<readonly UsedRange[
   const servers = host.read('/etc/resolv.conf').match(/(?<=^nameserver\s+)\S+/gm) ?? [];
   const addresses = await host.containerAddresses();
   return ok([
-    ...rangesIn(host.read('/run/flannel/subnet.env'), 'flannel', 'host-local'),
+    ...parseRanges(host.read('/run/flannel/subnet.env'), 'flannel', 'host-local'),
     ...routes,
-    ...rangesIn(servers.map(asCidr).join(), 'a name server'),
+    ...parseRanges(servers.map(asCidr).join(), 'a name server'),
     ...addresses.map((address) => ({
       prefix: enclosingPrefix(address, bitsOf(address.family)),
       user: 'a running container',
@@ -81,7 +81,7 @@ const candidates = [
 ];
 
 /** Chooses the default pool: the first of `candidates` that overlaps none of the ranges. Code: `usage`. */
-export function freePool(used: readonly UsedRange[]): Result<string> {
+export function chooseFreePool(used: readonly UsedRange[]): Result<string> {
   const free = candidates.find(
     (cidr) => !used.some(({ prefix }) => overlaps(prefix, prefixOf(cidr))),
   );
@@ -96,7 +96,7 @@ export function freePool(used: readonly UsedRange[]): Result<string> {
  * Refuses a pool that conflicts with an address range that this host already uses. `outcome` is the last sentence of
  * the error message. Code: `in-use`.
  */
-export function checkFree(
+export function checkNoOverlap(
   pools: readonly { readonly name: string; readonly prefix: string; readonly routes?: string }[],
   used: readonly UsedRange[],
   outcome: string,

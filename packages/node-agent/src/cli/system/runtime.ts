@@ -69,4 +69,4 @@ export interface Runtime {
 }
 
 /** The reason why `up` cannot set up a runtime that already has another network of the same name. */
-export const nameTaken: string = `it has a network named ${networkName} that uses another allocator. Rename or remove that network`;
+export const nameTakenText: string = `it has a network named ${networkName} that uses another allocator. Rename or remove that network`;

@@ -1,7 +1,7 @@
 /** Records what `up` did for each runtime, so that `doctor` can tell a removed network from a skipped or a new runtime. */
 import type { Result } from '@hedgerow/core';
 import type { Host } from './host.ts';
-import { writeOwn } from './ownFiles.ts';
+import { writeOwnFiles } from './ownFiles.ts';
 import type { Runtime } from './runtime.ts';
 
 /** Records what `up` did for each runtime. Each line has `configured` or `skipped`, and the runtime's id. */
@@ -17,7 +17,7 @@ export function recordRuntimes(
     ...runtimes.flatMap(({ id, obstacle }) => (obstacle ? [] : `configured ${id}\n`)),
     ...skip.map((id) => `skipped ${id}\n`),
   ];
-  return writeOwn(host, { [recordFile]: lines.join('') });
+  return writeOwnFiles(host, { [recordFile]: lines.join('') });
 }
 
 /**

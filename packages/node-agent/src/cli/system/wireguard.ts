@@ -13,12 +13,12 @@ export async function wireguardObstacle(host: Host): Promise<string | undefined>
     return `The encrypted tunnel needs the program wg: ${installAdvice(host, ['wg'])}.`;
   if (!host.exists('/proc/net/if_inet6'))
     return 'The encrypted tunnel uses IPv6 internally, and this kernel runs without it: remove ipv6.disable=1 from its command line, and reboot.';
-  if (await rejectsTranslated(host))
+  if (await hasStrictForwardPorts(host))
     return `With StrictForwardPorts=yes, firewalld rejects the encrypted tunnel's packets: set it to no in ${firewalldFile}, which also opens the ports that containers publish, and run "firewall-cmd --reload".`;
   return undefined;
 }
 
-async function rejectsTranslated(host: Host): Promise<boolean> {
+async function hasStrictForwardPorts(host: Host): Promise<boolean> {
   if (!/^\s*StrictForwardPorts\s*=\s*(yes|true)/im.test(host.read(firewalldFile))) return false;
   return (await host.exec('firewall-cmd', '--state')).ok;
 }

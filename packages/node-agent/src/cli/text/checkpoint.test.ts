@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { takenText } from '../commands/checkpoints.ts';
+import { checkpointTakeText } from '../commands/checkpoints.ts';
 import { checkpointText } from './statusText.ts';
 
 const waitsFor = [
@@ -21,7 +21,7 @@ it("status says that the node's checkpoint is out of date, instead of waiting fo
   const offered = { generation: 27, id: 'cd'.repeat(32), members: [] };
   const [text] = checkpointText({ ...first, entries: 2000, offered });
   expect(text).toMatch(/^checkpoint {2}none\n {2}Other hosts offer generation 27.*out of date/);
-  expect(takenText({ ...first, generation: 14, id: 'ab'.repeat(32), offered })).toContain(
+  expect(checkpointTakeText({ ...first, generation: 14, id: 'ab'.repeat(32), offered })).toContain(
     'still offer generation 27',
   );
 });

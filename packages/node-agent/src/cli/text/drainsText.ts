@@ -12,16 +12,18 @@ export function drainsText(report: DrainReport | undefined, self: string): reado
     ...report.draining.map((host) => ({ host, why: host.isCordoned ? 'cordoned' : 'draining' })),
     ...report.deleted.map((host) => ({ host, why: 'deleted' })),
   ].sort((a, b) => Number(b.host.member === self) - Number(a.host.member === self));
-  const rows = all.slice(0, maxRows).map(({ host, why }) => [nameOrId(host), why, leftText(host)]);
+  const rows = all
+    .slice(0, maxRows)
+    .map(({ host, why }) => [nameOrId(host), why, remainingText(host)]);
   const more = all.length - rows.length;
-  const end = more > 0 ? `\n  and ${more} more: hedgerow status --json lists all` : '';
-  return [`drains\n${table(rows)}${end}`];
+  const moreLine = more > 0 ? `\n  and ${more} more: hedgerow status --json lists all` : '';
+  return [`drains\n${table(rows)}${moreLine}`];
 }
 
-function leftText({ owned, guards }: DrainedMember): string {
-  const left = [
+function remainingText({ owned, guards }: DrainedMember): string {
+  const remaining = [
     ...(owned > 0 ? [`owns ${addressCount(owned)}`] : []),
     ...(guards > 0 ? [`guards ${plural(guards, 'host')}`] : []),
   ];
-  return left.length > 0 ? `still ${left.join(' and ')}` : 'has handed over everything';
+  return remaining.length > 0 ? `still ${remaining.join(' and ')}` : 'has handed over everything';
 }

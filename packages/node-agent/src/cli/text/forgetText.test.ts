@@ -3,11 +3,11 @@ import type { ForgetReport } from '../../contract/departures.ts';
 import type { MemberReport } from '../../contract/members.ts';
 import { timeText } from '../../support/text.ts';
 import {
+  alreadyForgottenPlanText,
+  forceForgetPlanText,
   forgetPlanText,
   forgottenText,
-  lateNowText,
   replacementText,
-  unsafePlanText,
 } from './forgetText.ts';
 
 const report: ForgetReport = {
@@ -35,31 +35,31 @@ test('the forget prompt names the host, what happens to its addresses, and the r
 });
 
 test('the forget prompt warns of a later boot also for a host with pinned blocks', () => {
-  for (const text of [forgetPlanText(pinned, false), unsafePlanText([pinned], false, 'alder')])
+  for (const text of [forgetPlanText(pinned, false), forceForgetPlanText([pinned], false, 'alder')])
     expect(text).toMatch(
       /oak would use after booting alone stay unused until you free them.*If oak still runs or boots again, two containers can get the same address/s,
     );
-  expect(unsafePlanText([pinned, report], false, 'alder')).toContain(
+  expect(forceForgetPlanText([pinned, report], false, 'alder')).toContain(
     'If oak or birch still runs or boots again',
   );
 });
 
 test('a force-forget says that pins do not cover hosts that boot together', () => {
-  expect(unsafePlanText([pinned, { ...pinned, name: 'elm' }], false, 'alder')).toMatch(
+  expect(forceForgetPlanText([pinned, { ...pinned, name: 'elm' }], false, 'alder')).toMatch(
     /If oak or elm still runs or boots again, two.*reach each other, they can use ANY/s,
   );
 });
 
 test('a force-forget says that all addresses stay unused, and does not advise --now', () => {
-  const text = unsafePlanText([report], false, 'alder');
+  const text = forceForgetPlanText([report], false, 'alder');
   expect(text).toContain('ALL of them stay unused for 24 h.');
   expect(text).not.toContain('--now');
 });
 
 test.each<[string, (lost: ForgetReport) => string]>([
   ['a forget', (lost) => forgetPlanText(lost, true)],
-  ['a force-forget', (lost) => unsafePlanText([lost], true, 'alder')],
-  ['a later confirmation', lateNowText],
+  ['a force-forget', (lost) => forceForgetPlanText([lost], true, 'alder')],
+  ['a later confirmation', alreadyForgottenPlanText],
 ])('%s with --now warns of a later boot, and of a host that may run', (_, textOf) => {
   expect(textOf(pinned)).toMatch(
     /never boot again.*immediately \(--now\).*Risk: .*or boots again/s,
@@ -75,7 +75,7 @@ test.each<[string, (lost: ForgetReport) => string]>([
 test('the prompt says whether durable addresses are kept or released', () => {
   const lost: ForgetReport = { ...report, durable: 2, keepsDurable: true };
   expect(forgetPlanText(lost, false)).toContain('keeps the 2 durable addresses of birch');
-  for (const text of [forgetPlanText(lost, false, 2), unsafePlanText([lost], false, 'alder')])
+  for (const text of [forgetPlanText(lost, false, 2), forceForgetPlanText([lost], false, 'alder')])
     expect(text).toContain('releases the 2 durable addresses of birch');
 });
 

@@ -12,7 +12,7 @@ export function forgetPlanText(
 ): string {
   const keepsDurable = report.keepsDurable === true && !releaseDurable;
   return [
-    `Forget ${whoText(report)}: ${confirmationText('it', now)} ${warningOf(report) ?? contactText(report)}`,
+    `Forget ${memberLabel(report)}: ${confirmationText('it', now)} ${stillRunningWarning(report) ?? contactText(report)}`,
     `A remaining host takes over ${ownedText([report])}. ${reuseText('Those that it may have used', [report], now)}`,
     ...durableLines(report, keepsDurable),
     `${riskText([report])} Power it off first.`,
@@ -20,19 +20,19 @@ export function forgetPlanText(
 }
 
 /** The prompt of a force-forget. `remaining` names the members that stay. */
-export function unsafePlanText(
+export function forceForgetPlanText(
   reports: readonly ForgetReport[],
   now: boolean,
   remaining: string,
 ): string {
-  const isOne = reports.length === 1;
+  const isSingleMember = reports.length === 1;
   return [
-    `Force-forget ${reports.map(whoText).join(', ')}: ${confirmationText(isOne ? 'it' : 'each', now)}`,
-    ...reports.flatMap((each) => warningOf(each) ?? []),
+    `Force-forget ${reports.map(memberLabel).join(', ')}: ${confirmationText(isSingleMember ? 'it' : 'each', now)}`,
+    ...reports.flatMap((each) => stillRunningWarning(each) ?? []),
     `This host takes over ${ownedText(reports)}. ${reuseText('ALL of them', reports, now)}`,
     ...reports.flatMap((each) => durableLines(each, false)),
-    `${riskText(reports)} Check on ${isOne ? 'that machine' : 'those machines'}, because this host may be the one that is cut off.`,
-    ...(isOne
+    `${riskText(reports)} Check on ${isSingleMember ? 'that machine' : 'those machines'}, because this host may be the one that is cut off.`,
+    ...(isSingleMember
       ? []
       : ['If two of them boot and reach each other, they can use ANY of their addresses.']),
     `Remaining hosts: ${remaining}.`,
@@ -41,10 +41,10 @@ export function unsafePlanText(
 }
 
 /** The prompt of `--now` for a member that was forgotten earlier. */
-export function lateNowText(report: ForgetReport): string {
-  const warning = warningOf(report);
+export function alreadyForgottenPlanText(report: ForgetReport): string {
+  const warning = stillRunningWarning(report);
   return [
-    `${whoText(report)} has already left or been forgotten: ${confirmationText('it', true)}`,
+    `${memberLabel(report)} has already left or been forgotten: ${confirmationText('it', true)}`,
     ...(warning === undefined ? [] : [warning]),
     immediateReuseText('Its addresses'),
     riskText([report]),
@@ -54,8 +54,8 @@ export function lateNowText(report: ForgetReport): string {
 /** The result of a completed `forget`. */
 export function forgottenText(report: ForgetReport): string {
   const { heir } = report;
-  if (heir === undefined) return `${whoText(report)} is forgotten.`;
-  return `${whoText(report)} is forgotten: ${whoText(heir)} now has its addresses.`;
+  if (heir === undefined) return `${memberLabel(report)} is forgotten.`;
+  return `${memberLabel(report)} is forgotten: ${memberLabel(heir)} now has its addresses.`;
 }
 
 /** Says on which host `up` prints a token. The founder comes first, because only its tokens admit operators. */
@@ -74,11 +74,11 @@ export function replacementText(members: readonly MemberReport[], self: string):
 
 /** The result of `--now` for a member that was forgotten earlier. */
 export function confirmedText(report: ForgetReport): string {
-  return `${whoText(report)} is forgotten, and its addresses can be reused.`;
+  return `${memberLabel(report)} is forgotten, and its addresses can be reused.`;
 }
 
 /** A member's name with the start of its id, because a replacement can have the same name. */
-export function whoText({ name, member }: NamedMember): string {
+export function memberLabel({ name, member }: NamedMember): string {
   return name === '' ? shortId(member) : `${name} (${shortId(member)})`;
 }
 
@@ -88,7 +88,7 @@ function confirmationText(subject: string, now: boolean): string {
 }
 
 /** A reason to doubt that the member is off, if there is one. */
-function warningOf(report: ForgetReport): string | undefined {
+function stillRunningWarning(report: ForgetReport): string | undefined {
   const { triedMs, answers, isRevoked } = report;
   const name = nameOrId(report);
   if (triedMs !== undefined)
@@ -112,14 +112,14 @@ function ownedText(reports: readonly ForgetReport[]): string {
   return listed([...sizes].map(([pool, size]) => `${addressCount(size)} of pool ${pool}`));
 }
 
-/** Says when the addresses are allocated again. `held` names those that get a hold-down. */
-function reuseText(held: string, reports: readonly ForgetReport[], now: boolean): string {
+/** Says when the addresses are allocated again. `subject` names those that get a hold-down. */
+function reuseText(subject: string, reports: readonly ForgetReport[], now: boolean): string {
   if (now) return immediateReuseText('They');
   const time = timeText(Math.max(...reports.map(({ restMs }) => restMs)));
-  const holdDown = `${held} stay unused for ${time}.`;
-  const pinning = reports.filter(hasPins).map(nameOrId);
-  if (pinning.length === 0) return holdDown;
-  return `${holdDown} Those that ${pinning.join(' or ')} would use after booting alone stay unused until you free them: "hedgerow status" will list them.`;
+  const holdDown = `${subject} stay unused for ${time}.`;
+  const membersWithPins = reports.filter(hasPins).map(nameOrId);
+  if (membersWithPins.length === 0) return holdDown;
+  return `${holdDown} Those that ${membersWithPins.join(' or ')} would use after booting alone stay unused until you free them: "hedgerow status" will list them.`;
 }
 
 /** `--now` confirms nothing about other members, so it does not end a hold-down that this member was keeping for one. */

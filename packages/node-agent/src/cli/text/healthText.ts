@@ -8,12 +8,12 @@ import type { NodeReport, RecoveryStatus, Status, StatusAdvice } from '../../con
 import { explainWaiting, waitingText } from '../../wording/conditions.ts';
 import { furtherSteps, harmlessSteps } from '../../wording/outageSteps.ts';
 import { isRoutine } from '../leaveProgress.ts';
-import { type Tone, tint } from './terminal.ts';
+import { colourByTone, type Tone } from './terminal.ts';
 
 /** The most alarms to list for one code and, without `--verbose`, the most waiting entries for one cause. */
-const maxAlike = 3;
+const maxPerGroup = 3;
 /** The most waiting entries to list for one cause with `--verbose`. */
-const maxVerbose = 8;
+const maxPerGroupVerbose = 8;
 
 type StatusWithNodes = Status & { readonly nodes?: readonly NodeReport[] };
 
@@ -32,23 +32,23 @@ export function healthText(
   const warnings = notices.filter(({ severity }) => severity !== 'info');
   const paragraphs: readonly Paragraph[] = [
     ['ALARMS', 'bad', alarmLines(status)],
-    ...(isVerbose ? everything(status) : causeAndNextStep(withoutRoutine(status))),
+    ...(isVerbose ? verboseParagraphs(status) : causeAndNextStep(withoutRoutineEntries(status))),
     ['warnings', 'doubtful', noticeLines(warnings, isVerbose)],
   ];
   return paragraphs
     .filter(([, , lines]) => lines.length > 0)
-    .map(([title, tone, lines]) => [tint(title, tone, colour), ...lines].join('\n'));
+    .map(([title, tone, lines]) => [colourByTone(title, tone, colour), ...lines].join('\n'));
 }
 
 /** Omits the grants by which a leaving node hands its space to connected members. */
-function withoutRoutine(status: Status): Status {
+function withoutRoutineEntries(status: Status): Status {
   if (status.state !== 'leaving') return status;
   return { ...status, waiting: status.waiting.filter((each) => !isRoutine(each)) };
 }
 
-function everything({ waiting, recovery = [] }: Status): readonly Paragraph[] {
+function verboseParagraphs({ waiting, recovery = [] }: Status): readonly Paragraph[] {
   return [
-    ['waiting', 'doubtful', waitingLines(waiting, maxVerbose)],
+    ['waiting', 'doubtful', waitingLines(waiting, maxPerGroupVerbose)],
     ['recovery steps', 'doubtful', recoveryLines(recovery)],
   ];
 }
@@ -56,9 +56,9 @@ function everything({ waiting, recovery = [] }: Status): readonly Paragraph[] {
 function causeAndNextStep(status: StatusWithNodes): readonly Paragraph[] {
   const { causes, effect } = explainWaiting(status, status.nodes ?? []);
   return [
-    [causes.some(isFault) ? 'cause' : 'waiting', 'doubtful', waitingLines(causes, maxAlike)],
+    [causes.some(isFault) ? 'cause' : 'waiting', 'doubtful', waitingLines(causes, maxPerGroup)],
     ['effect', 'doubtful', effect === '' ? [] : [`  ${effect} Details: hedgerow status --verbose`]],
-    ['next', 'doubtful', nextLines(status, causes)],
+    ['next', 'doubtful', nextStepLines(status, causes)],
   ];
 }
 
@@ -67,7 +67,7 @@ function isFault({ severity }: StatusAdvice): boolean {
   return severity !== 'info';
 }
 
-function nextLines(
+function nextStepLines(
   { alarms, recovery = [] }: Status,
   causes: Status['waiting'],
 ): readonly string[] {
@@ -86,26 +86,29 @@ export function awaitsConfirmDisk({ recovery = [] }: Status): boolean {
 
 /** The first few alarms of each code, followed by that code's steps, risk and runbooks. */
 function alarmLines(status: Status): readonly string[] {
-  return [...Map.groupBy(status.alarms, ({ code }) => code)].flatMap(([code, alike]) => {
-    const left = alike.length - maxAlike;
-    const lines = alike.slice(0, maxAlike).map(({ message }) => `  ! ${code}: ${message}`);
-    if (left > 0) lines.push(`    ${left} more ${code} alarms: hedgerow status --json lists all`);
+  return [...Map.groupBy(status.alarms, ({ code }) => code)].flatMap(([code, group]) => {
+    const omittedCount = group.length - maxPerGroup;
+    const lines = group.slice(0, maxPerGroup).map(({ message }) => `  ! ${code}: ${message}`);
+    if (omittedCount > 0)
+      lines.push(`    ${omittedCount} more ${code} alarms: hedgerow status --json lists all`);
     // The recovery plan has the one step that applies, with its risk.
-    if (code === 'clone' && awaitsConfirmDisk(status)) return [...lines, ...runbookLines(alike)];
-    const steps = (alike[0]?.steps ?? []).map((step, at) => `    ${at + 1}. ${step}`);
-    const risk = alike[0]?.risk ?? riskOf('alarm', { code });
-    return [...lines, ...steps, ...riskLines(risk), ...runbookLines(alike)];
+    if (code === 'clone' && awaitsConfirmDisk(status)) return [...lines, ...runbookLines(group)];
+    const steps = (group[0]?.steps ?? []).map((step, at) => `    ${at + 1}. ${step}`);
+    const risk = group[0]?.risk ?? riskOf('alarm', { code });
+    return [...lines, ...steps, ...riskLines(risk), ...runbookLines(group)];
   });
 }
 
 /** Formats what the node is waiting for, with at most `limit` entries for each cause, followed by their runbooks. */
 function waitingLines(waiting: Status['waiting'], limit: number): readonly string[] {
   const groups = Map.groupBy(waiting, ({ code, cause }) => `${code} ${cause}`);
-  const shown = [...groups.values()].flatMap((alike) => alike.slice(0, limit));
-  const left = waiting.length - shown.length;
+  const shown = [...groups.values()].flatMap((group) => group.slice(0, limit));
+  const omittedCount = waiting.length - shown.length;
   return [
     ...shown.flatMap((each) => [`  - ${waitingText(each)}`, ...riskLines(riskOf('waiting', each))]),
-    ...(left > 0 ? [`    ${left} more like these: hedgerow status --json lists all`] : []),
+    ...(omittedCount > 0
+      ? [`    ${omittedCount} more like these: hedgerow status --json lists all`]
+      : []),
     ...runbookLines(waiting.filter(isFault)),
   ];
 }

@@ -14,10 +14,10 @@ import type {
   PoolMap,
 } from '../../contract/status.ts';
 import { amount, plural, shortId } from '../../support/text.ts';
-import { paint, type Screen, table, tint } from './terminal.ts';
+import { colourByIndex, colourByTone, type Screen, table } from './terminal.ts';
 
 /** The data from which `hedgerow map` draws the pools. */
-export interface Drawn extends MapReport {
+export interface MapData extends MapReport {
   /** The members' reports. Absent with an older agent, in which case no usage is shown. */
   readonly nodes?: readonly NodeReport[];
 }
@@ -25,10 +25,10 @@ export interface Drawn extends MapReport {
 const maxRows = 4;
 const lineColumns = 64;
 /** A row has a multiple of this many cells, so that it starts at a round address. */
-const step = 16;
+const columnMultiple = 16;
 
 /** The legend. `!` replaces a cell's letter, and the other signs appear below it. */
-const signs: Readonly<Record<string, string>> = {
+const legendEntries: Readonly<Record<string, string>> = {
   '1-9': 'tenths of its open blocks are in use',
   '#': 'full',
   '-': 'in use, but static, excluded, fenced, outside the ranges or disabled',
@@ -38,56 +38,68 @@ const signs: Readonly<Record<string, string>> = {
 };
 
 /** Draws the output of `hedgerow map`, without a final newline. */
-export function mapText(report: Drawn, screen: Screen): string {
+export function mapText(report: MapData, screen: Screen): string {
   const badges = badgesFor(report);
   const pools = report.pools.map((pool) => poolText(pool, report, badges, screen));
   return pools.length === 0 ? 'no such pool' : pools.join('\n\n');
 }
 
 /** Draws a pool on one line for live displays, with a letter for each cell's owner and without usage. */
-export function mapLine(report: Drawn, pool: PoolMap, { colour }: Screen): string {
+export function mapLine(report: MapData, pool: PoolMap, { colour }: Screen): string {
   const badges = badgesFor(report);
-  const cells = cellsOf(pool, Math.min(blocksOf(pool), lineColumns));
+  const cells = cellsOf(pool, Math.min(blockCount(pool), lineColumns));
   return cells.map((cell) => letterOf(cell, badges, colour)).join('');
 }
 
 type Badges = ReadonlyMap<MemberId, Badge>;
 
 /** Assigns letters over all known members, so that the map of one pool has the same letters as the full map. */
-function badgesFor({ pools, nodes = [] }: Drawn): Badges {
+function badgesFor({ pools, nodes = [] }: MapData): Badges {
   const known = [...nodes, ...pools.flatMap(({ shares }) => shares)];
   const names = new Map(known.map(({ member, name }) => [member, name]));
   return badgesOf(names.keys(), names);
 }
 
-function blocksOf(pool: PoolMap): number {
+function blockCount(pool: PoolMap): number {
   const bits = pool.blockLength - prefixOf(pool.prefix).length;
   return 2 ** Math.min(Math.max(bits, 0), 30);
 }
 
-function poolText(pool: PoolMap, report: Drawn, badges: Badges, screen: Screen): string {
+function poolText(pool: PoolMap, report: MapData, badges: Badges, screen: Screen): string {
   const prefix = prefixOf(pool.prefix);
   const { width = 80, colour } = screen;
-  const late = addressAt(prefix, (sizeOf(prefix) * 3n) / 4n);
-  const availableWidth = width - (late === undefined ? 0 : formatAddress(late).length) - 4;
-  const columns = Math.max(step, Math.floor(availableWidth / step) * step);
+  const sampleAddress = addressAt(prefix, (sizeOf(prefix) * 3n) / 4n);
+  const availableWidth =
+    width - (sampleAddress === undefined ? 0 : formatAddress(sampleAddress).length) - 4;
+  const columns = Math.max(
+    columnMultiple,
+    Math.floor(availableWidth / columnMultiple) * columnMultiple,
+  );
   const maxCells = 2 ** Math.floor(Math.log2(columns * maxRows));
-  const cells = cellsOf(pool, Math.min(blocksOf(pool), maxCells), report.nodes);
+  const cells = cellsOf(pool, Math.min(blockCount(pool), maxCells), report.nodes);
   const states = new Map(report.nodes?.map(({ member, state }) => [member, state]));
-  const uses = cells.map((cell) => useSign(cell, states));
+  const usageSigns = cells.map((cell) => usageSign(cell, states));
   const rows: string[][] = [];
   for (let at = 0; at < cells.length; at += columns) {
     const first = addressAt(prefix, (sizeOf(prefix) / BigInt(cells.length)) * BigInt(at));
     const row = cells.slice(at, at + columns).map((cell) => letterOf(cell, badges, colour));
     rows.push([first === undefined ? '' : formatAddress(first), row.join('')]);
-    const under = uses.slice(at, at + columns).join('');
-    if (under.trim() !== '') rows.push(['', under]);
+    const usageRow = usageSigns.slice(at, at + columns).join('');
+    if (usageRow.trim() !== '') rows.push(['', usageRow]);
   }
   const cell = `one cell is a /${prefix.length + Math.log2(cells.length)}`;
   const title = `${pool.name}  ${pool.prefix}  ${plural(pool.pieces.length, 'prefix')}, ${cell}`;
-  const legend = [...pool.shares].sort((a, b) => orderOf(a, badges) - orderOf(b, badges));
+  const legend = [...pool.shares].sort(
+    (a, b) => legendSortKey(a, badges) - legendSortKey(b, badges),
+  );
   const shares = legend.map((share) => shareRow(share, pool, report, badges, colour));
-  return [title, table(rows), ...keyOf(uses, cells), table(shares), ...rangeNote(pool)].join('\n');
+  return [
+    title,
+    table(rows),
+    ...legendLines(usageSigns, cells),
+    table(shares),
+    ...rangeNote(pool),
+  ].join('\n');
 }
 
 function rangeNote({ range }: PoolMap): readonly string[] {
@@ -98,19 +110,19 @@ function rangeNote({ range }: PoolMap): readonly string[] {
 }
 
 /** The sort key of the legend: upper-case letters, then lower-case letters, then digits. */
-function orderOf({ member }: MapShare, badges: Badges): number {
+function legendSortKey({ member }: MapShare, badges: Badges): number {
   const letter = badges.get(member)?.letter ?? '';
   return letter.charCodeAt(0) + (/\d/.test(letter) ? 256 : 0);
 }
 
 function letterOf({ owner, disputed }: Cell, badges: Badges, colour: boolean): string {
-  if (disputed) return tint('!', 'bad', colour);
+  if (disputed) return colourByTone('!', 'bad', colour);
   const badge = owner === undefined ? undefined : badges.get(owner);
-  return paint(badge?.letter ?? '.', badge?.colour, colour);
+  return colourByIndex(badge?.letter ?? '.', badge?.colour, colour);
 }
 
 /** The sign for a cell's usage. A space if it is unused, or its usage is unknown. */
-function useSign(
+function usageSign(
   { owner, used, usable, isWithheld, isInHoldDown }: Cell,
   states: ReadonlyMap<MemberId, NodeReport['state']>,
 ): string {
@@ -123,17 +135,17 @@ function useSign(
 }
 
 /** The legend of the signs that occur in this map. */
-function keyOf(uses: readonly string[], cells: readonly Cell[]): readonly string[] {
-  const there = new Set(uses.map((use) => (/\d/.test(use) ? '1-9' : use)));
-  if (cells.some(({ disputed }) => disputed)) there.add('!');
-  const known = Object.entries(signs).filter(([sign]) => there.has(sign));
-  return known.length === 0 ? [] : [table(known)];
+function legendLines(usageSigns: readonly string[], cells: readonly Cell[]): readonly string[] {
+  const presentSigns = new Set(usageSigns.map((use) => (/\d/.test(use) ? '1-9' : use)));
+  if (cells.some(({ disputed }) => disputed)) presentSigns.add('!');
+  const entries = Object.entries(legendEntries).filter(([sign]) => presentSigns.has(sign));
+  return entries.length === 0 ? [] : [table(entries)];
 }
 
 function shareRow(
   { member, name, share, addresses }: MapShare,
   pool: PoolMap,
-  { member: self, nodes = [] }: Drawn,
+  { member: self, nodes = [] }: MapData,
   badges: Badges,
   colour: boolean,
 ): readonly string[] {
@@ -148,11 +160,13 @@ function shareRow(
     apart: '',
   };
   return [
-    paint(badge?.letter ?? '.', badge?.colour, colour),
+    colourByIndex(badge?.letter ?? '.', badge?.colour, colour),
     `${name || '?'}${member === self ? ' (this host)' : ''}`,
     `${(share * 100).toFixed(1)} %`,
     amount(addresses),
-    used === undefined ? tint(states[node?.state ?? 'here'], 'doubtful', colour) : `${used} in use`,
+    used === undefined
+      ? colourByTone(states[node?.state ?? 'here'], 'doubtful', colour)
+      : `${used} in use`,
     shortId(member),
   ];
 }
@@ -175,10 +189,10 @@ interface Cell {
 }
 
 /** A piece or block with its range of addresses. `end` is exclusive. */
-interface Placed<T> {
+interface Ranged<T> {
   readonly start: bigint;
   readonly end: bigint;
-  readonly what: T;
+  readonly item: T;
 }
 
 /** Divides the pool into `count` cells, which must be a power of two. `nodes` supplies the usage. */
@@ -188,30 +202,32 @@ function cellsOf(pool: PoolMap, count: number, nodes: readonly NodeReport[] = []
   const poolUsages = nodes
     .flatMap((node) => node.told?.pools ?? [])
     .filter((p) => p.pool === pool.name);
-  const blocks = placed(poolUsages.flatMap((each) => each.blocks));
-  const pieces = placed(pool.pieces);
-  const nextPieces = sweeper(pieces);
-  const nextBlocks = sweeper(blocks);
+  const blocks = sortedByRange(poolUsages.flatMap((each) => each.blocks));
+  const pieces = sortedByRange(pool.pieces);
+  const nextPieces = createRangeScanner(pieces);
+  const nextBlocks = createRangeScanner(blocks);
   return Array.from({ length: count }, (_, index) => {
     const start = prefix.value + size * BigInt(index);
     const end = start + size;
-    return { ...ownerOf(nextPieces(start, end), start, end), ...useOf(nextBlocks(start, end)) };
+    return { ...ownerOf(nextPieces(start, end), start, end), ...cellUsage(nextBlocks(start, end)) };
   });
 }
 
-function placed<T extends { readonly prefix: string }>(all: readonly T[]): readonly Placed<T>[] {
+function sortedByRange<T extends { readonly prefix: string }>(
+  all: readonly T[],
+): readonly Ranged<T>[] {
   return all
-    .map((what) => {
-      const prefix: Prefix = prefixOf(what.prefix);
-      return { start: prefix.value, end: prefix.value + sizeOf(prefix), what };
+    .map((item) => {
+      const prefix: Prefix = prefixOf(item.prefix);
+      return { start: prefix.value, end: prefix.value + sizeOf(prefix), item };
     })
     .sort((a, b) => (a.start < b.start ? -1 : 1));
 }
 
 /** Returns a function that lists the items overlapping a range. Call it in ascending order: it makes a single pass. */
-function sweeper<T>(
-  all: readonly Placed<T>[],
-): (start: bigint, end: bigint) => readonly Placed<T>[] {
+function createRangeScanner<T>(
+  all: readonly Ranged<T>[],
+): (start: bigint, end: bigint) => readonly Ranged<T>[] {
   let from = 0;
   return (start, end) => {
     while ((all[from]?.end ?? start + 1n) <= start) from += 1;
@@ -222,26 +238,26 @@ function sweeper<T>(
 }
 
 function ownerOf(
-  pieces: readonly Placed<MapPiece>[],
+  pieces: readonly Ranged<MapPiece>[],
   from: bigint,
   to: bigint,
 ): Pick<Cell, 'owner' | 'disputed'> {
   const amounts = new Map<MemberId, bigint>();
-  for (const { start, end, what } of pieces) {
+  for (const { start, end, item } of pieces) {
     const part = (end < to ? end : to) - (start > from ? start : from);
-    amounts.set(what.owner, (amounts.get(what.owner) ?? 0n) + part);
+    amounts.set(item.owner, (amounts.get(item.owner) ?? 0n) + part);
   }
   const [largest] = [...amounts].sort(([, a], [, b]) => (a > b ? -1 : a < b ? 1 : 0));
-  return { owner: largest?.[0], disputed: pieces.some(({ what }) => what.disputed) };
+  return { owner: largest?.[0], disputed: pieces.some(({ item }) => item.disputed) };
 }
 
-function useOf(blocks: readonly Placed<BlockUse>[]): Omit<Cell, 'owner' | 'disputed'> {
-  const committed = blocks.filter(({ what }) => what.use === 'committed');
-  const open = committed.filter(({ what }) => what.used <= what.usable);
+function cellUsage(blocks: readonly Ranged<BlockUse>[]): Omit<Cell, 'owner' | 'disputed'> {
+  const committed = blocks.filter(({ item }) => item.use === 'committed');
+  const open = committed.filter(({ item }) => item.used <= item.usable);
   return {
     isWithheld: open.length < committed.length,
-    used: open.reduce((sum, { what }) => sum + what.used, 0),
-    usable: open.reduce((sum, { what }) => sum + what.usable, 0),
-    isInHoldDown: blocks.some(({ what }) => what.use === 'resting'),
+    used: open.reduce((sum, { item }) => sum + item.used, 0),
+    usable: open.reduce((sum, { item }) => sum + item.usable, 0),
+    isInHoldDown: blocks.some(({ item }) => item.use === 'resting'),
   };
 }

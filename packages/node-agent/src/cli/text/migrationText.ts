@@ -50,17 +50,19 @@ function heldByContainers({ held, heldByHost }: MigratingMember): readonly strin
 }
 
 function adviceFor({ pool, state, members }: MigrationReport): readonly string[] {
-  const end = `"hedgerow migration end ${pool}" on an operator host`;
+  const endCommand = `"hedgerow migration end ${pool}" on an operator host`;
   const names = (matches: (member: MigratingMember) => boolean): string =>
     listed(members.filter(matches).map(nameOrId));
   const unconfirmed = names(({ isConfirmed, isGone }) => !isConfirmed && !isGone);
-  const behind = names(({ stage, isGone }) => stage !== 'imported' && !isGone);
+  const notImported = names(({ stage, isGone }) => stage !== 'imported' && !isGone);
   const resumed = names(({ stage, held }) => stage === 'importing' && held.length > 0);
   const departed = names(({ isGone }) => isGone);
   const isHeld = members.some((each) => heldByContainers(each).length > 0 && !each.isGone);
   const isOnHost = members.some(({ heldByHost, isGone }) => heldByHost !== undefined && !isGone);
   const next =
-    behind === '' ? 'When no other machine uses' : `Import on ${behind}. When no machine uses`;
+    notImported === ''
+      ? 'When no other machine uses'
+      : `Import on ${notImported}. When no machine uses`;
   const lines: readonly (readonly [boolean, string])[] = [
     [
       unconfirmed !== '',
@@ -70,7 +72,7 @@ function adviceFor({ pool, state, members }: MigrationReport): readonly string[]
       state === 'open' && resumed !== '',
       `If the import on ${resumed} had finished, the old allocator has allocated there since. Check that the runtime reads the rewritten file, then import again.`,
     ],
-    [state === 'open', `${next} the old allocator, run ${end}.`],
+    [state === 'open', `${next} the old allocator, run ${endCommand}.`],
     [
       isHeld,
       'Held addresses are released when their containers end, or by "hedgerow migration release ADDRESS" on their host.',
@@ -81,7 +83,7 @@ function adviceFor({ pool, state, members }: MigrationReport): readonly string[]
     ],
     [
       state === 'ended' && departed !== '',
-      `If the containers of ${departed} have ended, run ${end}.`,
+      `If the containers of ${departed} have ended, run ${endCommand}.`,
     ],
   ];
   return lines.filter(([applies]) => applies).map(([, line]) => line);

@@ -2,22 +2,22 @@
 import type { NodeReport, PeerStatus, Status } from '../../contract/status.ts';
 import { hostAddress } from '../../support/outage.ts';
 import { plural, shortId, timeText } from '../../support/text.ts';
-import { type Screen, tint, titled } from './terminal.ts';
+import { colourByTone, type Screen, tableWithHeader } from './terminal.ts';
 
 /** The most members that `hedgerow status` lists. `member ls` lists all. */
 const maxRows = 20;
 
 const order = ['gone', 'silent', 'here', 'connected', 'apart'];
 
-type Known = Pick<Status, 'peers' | 'member' | 'name'>;
+type PeerView = Pick<Status, 'peers' | 'member' | 'name'>;
 
 /** The members of a cluster, with how each uses its addresses as far as this node can know. */
 export function nodesText(
-  status: Known,
+  status: PeerView,
   nodes: readonly NodeReport[] | undefined,
   { colour }: Screen,
 ): string {
-  const all = nodes ?? plainNodes(status);
+  const all = nodes ?? nodesFromStatus(status);
   const sorted = [...all].sort((a, b) => order.indexOf(a.state) - order.indexOf(b.state));
   const rows = sorted.slice(0, maxRows).map((node) => {
     const peer = status.peers.find((each) => each.member === node.member);
@@ -27,7 +27,7 @@ export function nodesText(
       stateText(node, peer, colour),
       hostAddress(node.dial),
       node.zone,
-      useText(node),
+      usageText(node),
       version,
       upMs === undefined ? '' : timeText(upMs),
       shortId(node.member),
@@ -36,25 +36,25 @@ export function nodesText(
   // Leave the column of node names untitled, because a title would widen it when the names are short.
   const titles = ['', 'STATE', 'ADDRESS', 'ZONE', 'IN USE', 'VERSION', 'UP', 'ID'];
   const more = all.length - rows.length;
-  const end = more > 0 ? `\n  and ${more} more: hedgerow member ls` : '';
-  return `${plural(all.length, 'host')}${totalText(all)}\n${titled(titles, rows)}${end}`;
+  const moreLine = more > 0 ? `\n  and ${more} more: hedgerow member ls` : '';
+  return `${plural(all.length, 'host')}${totalText(all)}\n${tableWithHeader(titles, rows)}${moreLine}`;
 }
 
 /** Builds the rows from the status alone, for an older agent that reports only which peers are connected. */
-function plainNodes({ peers, member, name }: Known): readonly NodeReport[] {
-  const plain = { zone: '', dial: [], owned: [] };
+function nodesFromStatus({ peers, member, name }: PeerView): readonly NodeReport[] {
+  const emptyFields = { zone: '', dial: [], owned: [] };
   const others = peers.map((peer): NodeReport => {
     const unconnectedState = peer.apart === true ? 'apart' : 'silent';
     const state = peer.gone === true ? 'gone' : peer.connected ? 'connected' : unconnectedState;
-    return { ...plain, member: peer.member, name: peer.name, state };
+    return { ...emptyFields, member: peer.member, name: peer.name, state };
   });
-  return [{ ...plain, member, name, state: 'here' }, ...others];
+  return [{ ...emptyFields, member, name, state: 'here' }, ...others];
 }
 
 function totalText(nodes: readonly NodeReport[]): string {
   const reporting = nodes.filter((node) => node.told !== undefined);
-  if (!reporting.some(usedBy)) return '';
-  const used = reporting.reduce((sum, node) => sum + (usedBy(node)?.used ?? 0), 0);
+  if (!reporting.some(totalUsage)) return '';
+  const used = reporting.reduce((sum, node) => sum + (totalUsage(node)?.used ?? 0), 0);
   const where =
     reporting.length === nodes.length ? '' : ` on the ${reporting.length} that reported`;
   return `, ${plural(used, 'address')} in use${where}`;
@@ -63,9 +63,9 @@ function totalText(nodes: readonly NodeReport[]): string {
 function stateText({ state }: NodeReport, peer: PeerStatus | undefined, colour: boolean): string {
   const lastContactMs = peer?.lastHeardMs ?? null;
   if (peer?.revoked === true && state !== 'gone') {
-    return tint('revoked: forget it once it is off', 'bad', colour);
+    return colourByTone('revoked: forget it once it is off', 'bad', colour);
   }
-  const ago =
+  const contactText =
     lastContactMs === null ? 'no contact yet' : `last contact ${timeText(lastContactMs)} ago`;
   switch (state) {
     case 'here':
@@ -73,15 +73,15 @@ function stateText({ state }: NodeReport, peer: PeerStatus | undefined, colour: 
     case 'connected':
       return 'connected';
     case 'apart':
-      return tint('no direct connection needed', 'quiet', colour);
+      return colourByTone('no direct connection needed', 'quiet', colour);
     case 'gone':
-      return tint(
+      return colourByTone(
         peer === undefined ? 'left or forgotten' : 'forgotten, but still running',
         'bad',
         colour,
       );
     default:
-      return tint(`unreachable, ${ago}${countdownText(peer)}`, 'doubtful', colour);
+      return colourByTone(`unreachable, ${contactText}${countdownText(peer)}`, 'doubtful', colour);
   }
 }
 
@@ -93,20 +93,20 @@ function countdownText(peer: PeerStatus | undefined): string {
 }
 
 /** A node's allocated addresses and the capacity of its open blocks, over all pools: `24 of 61`. */
-function useText(node: NodeReport): string {
-  const use = usedBy(node);
-  if (use === undefined) return '';
+function usageText(node: NodeReport): string {
+  const usage = totalUsage(node);
+  if (usage === undefined) return '';
   const blocks = node.told?.pools.flatMap((pool) => pool.blocks) ?? [];
   // Do not report a disabled or static pool as full, although it has no free address.
   const isWithheld =
-    use.free === 0 &&
+    usage.free === 0 &&
     blocks.length > 0 &&
     !blocks.some(({ used, usable }) => used > 0 && usable > 0) &&
-    use.used > 0;
-  return isWithheld ? `${use.used}` : `${use.used} of ${use.used + use.free}`;
+    usage.used > 0;
+  return isWithheld ? `${usage.used}` : `${usage.used} of ${usage.used + usage.free}`;
 }
 
-function usedBy({
+function totalUsage({
   told,
 }: NodeReport): { readonly used: number; readonly free: number } | undefined {
   // A node with only `durable=only` pools has no addresses of its own.

@@ -7,29 +7,31 @@ const maxReportedBlocks = 1024;
 
 /** The note for a pool in which no connected node has reserve. Undefined if one has, or any report is incomplete. */
 export function scatteredText(pool: string, nodes: readonly NodeReport[] = []): string | undefined {
-  const living = nodes.filter(({ state }) => state === 'here' || state === 'connected');
-  const uses = living.flatMap(({ told }): readonly PoolUse[] => {
+  const reachable = nodes.filter(({ state }) => state === 'here' || state === 'connected');
+  const usages = reachable.flatMap(({ told }): readonly PoolUse[] => {
     const blocks =
       told?.pools.reduce((sum, each) => sum + each.blocks.length, 0) ?? maxReportedBlocks;
     return blocks < maxReportedBlocks
       ? (told?.pools.filter((each) => each.pool === pool) ?? [])
       : [];
   });
-  if (living.length < 2 || uses.length < living.length) return undefined;
-  if (uses.some(({ blocks }) => blocks.some(({ use, usable }) => use === 'reserve' && usable > 0)))
+  if (reachable.length < 2 || usages.length < reachable.length) return undefined;
+  if (
+    usages.some(({ blocks }) => blocks.some(({ use, usable }) => use === 'reserve' && usable > 0))
+  )
     return undefined;
   // Print no note for a pool that allocates nothing automatically, because its space is not used up.
-  if (uses.every(({ blocks }) => blocks.length > 0 && blocks.every(({ usable }) => usable === 0)))
+  if (usages.every(({ blocks }) => blocks.length > 0 && blocks.every(({ usable }) => usable === 0)))
     return undefined;
   // Print no note while an owner reports no blocks, as a starting node does until its register is confirmed.
-  if (living.some((node) => owns(node, pool) && !reportsBlocks(node, pool))) return undefined;
-  const isPartial = nodes.some((node) => !living.includes(node) && owns(node, pool));
-  const none = isPartial ? 'no connected host' : 'no host';
-  const free = uses.filter((each) => each.free > 0);
+  if (reachable.some((node) => owns(node, pool) && !reportsBlocks(node, pool))) return undefined;
+  const isPartial = nodes.some((node) => !reachable.includes(node) && owns(node, pool));
+  const subject = isPartial ? 'no connected host' : 'no host';
+  const free = usages.filter((each) => each.free > 0);
   const count = free.reduce((sum, each) => sum + each.free, 0);
-  if (count === 0) return `  ${none} has a free address or a block in reserve`;
+  if (count === 0) return `  ${subject} has a free address or a block in reserve`;
   const where = `scattered over open blocks of ${plural(free.length, 'host')}`;
-  return `  ${none} has a block in reserve; ${plural(count, 'free address')} ${count === 1 ? 'is' : 'are'} ${where}`;
+  return `  ${subject} has a block in reserve; ${plural(count, 'free address')} ${count === 1 ? 'is' : 'are'} ${where}`;
 }
 
 function owns({ owned }: NodeReport, name: string): boolean {
@@ -41,13 +43,13 @@ function reportsBlocks({ told }: NodeReport, name: string): boolean {
 }
 
 /** Free addresses in other nodes' blocks are reported only for a pool with fewer usable addresses than this. */
-export const smallPool = 4000;
+export const smallPoolSize = 4000;
 
 /** How many free addresses of a small pool this node cannot get, because containers on other nodes use their blocks. */
 export function strandedText(pool: string, nodes: readonly NodeReport[] = []): string | undefined {
   const blocksOf = ({ told }: NodeReport): PoolUse['blocks'] =>
     told?.pools.find((each) => each.pool === pool)?.blocks ?? [];
-  if (nodes.flatMap(blocksOf).reduce((sum, { usable }) => sum + usable, 0) >= smallPool)
+  if (nodes.flatMap(blocksOf).reduce((sum, { usable }) => sum + usable, 0) >= smallPoolSize)
     return undefined;
   const count = nodes
     .filter(({ state }) => state !== 'here')

@@ -30,7 +30,7 @@ import { awaitsConfirmDisk, healthText } from './healthText.ts';
 import { migrationText } from './migrationText.ts';
 import { nodesText } from './nodesText.ts';
 import { scatteredText, strandedText } from './scattered.ts';
-import { type Screen, type Tone, table, tint } from './terminal.ts';
+import { colourByTone, type Screen, type Tone, table } from './terminal.ts';
 
 /**
  * The most open blocks, reserve prefixes and prefixes in hold-down to list separately. More are summarized in one row.
@@ -60,7 +60,7 @@ export function statusText(
   const { draining = [], deleted = [] } = status.drains ?? {};
   const isDraining = [...draining, ...deleted].some(({ member }) => member === status.member);
   return [
-    `${status.name}  ${tint(status.state, tone, colour)}${isDraining ? ', draining' : ''}`,
+    `${status.name}  ${colourByTone(status.state, tone, colour)}${isDraining ? ', draining' : ''}`,
     ...containersText(status),
     ...healthText(status, colour, isVerbose),
     selfText(status),
@@ -152,11 +152,11 @@ function poolText(pool: PoolStatus, status: StatusWithNodes, isVerbose: boolean)
   const committed = pool.holdings.filter((holding) => holding.use === 'committed');
   const used = committed.reduce((sum, holding) => sum + holding.used, 0);
   const blocks = `${plural(committed.length, 'block')} of /${pool.blockLength}`;
-  const left = `, ${pool.free.committed} free, ${amount(pool.free.reserve)} ${isVerbose ? 'in reserve' : 'spare'}`;
+  const freeText = `, ${pool.free.committed} free, ${amount(pool.free.reserve)} ${isVerbose ? 'in reserve' : 'spare'}`;
   const durable = pool.durableAddresses ? ` (${pool.durableAddresses} durable)` : '';
-  const free = `${used} in use${durable}${pool.disabled || pool.outsideZone ? '' : left}`;
+  const usageText = `${used} in use${durable}${pool.disabled || pool.outsideZone ? '' : freeText}`;
   const rows = isVerbose ? rowsOf(pool.holdings) : plainRowsOf(pool.holdings);
-  const title = `pool ${pool.name}  ${pool.prefix}  ${isVerbose ? blocks : 'on this host'}: ${free}`;
+  const title = `pool ${pool.name}  ${pool.prefix}  ${isVerbose ? blocks : 'on this host'}: ${usageText}`;
   const lines = [title, ...(rows.length === 0 ? [] : [table(rows)])];
   return [...lines, ...notesOf(pool, status, isVerbose).filter((note) => note !== undefined)].join(
     '\n',
@@ -176,10 +176,10 @@ function notesOf(
   const holdDown =
     holdDownLeftMs === undefined
       ? undefined
-      : `  addresses of a forgotten host are not usable yet; ${holdDownEnd(holdDownLeftMs, pool, pins)}`;
+      : `  addresses of a forgotten host are not usable yet; ${holdDownEndText(holdDownLeftMs, pool, pins)}`;
   if (outsideZone !== undefined) {
-    const moves = '  this space moves to a host there once it is unused and one is reachable';
-    return [`  ${outsideZoneText([{ name, outsideZone }])}`, holdings[0] && moves, holdDown];
+    const moveNote = '  this space moves to a host there once it is unused and one is reachable';
+    return [`  ${outsideZoneText([{ name, outsideZone }])}`, holdings[0] && moveNote, holdDown];
   }
   return [holdDown, isVerbose ? scatteredText(name, nodes) : undefined, strandedText(name, nodes)];
 }
@@ -189,11 +189,11 @@ function notesOf(
  * a single row summarizes them.
  */
 function rowsOf(holdings: readonly HoldingStatus[]): readonly (readonly string[])[] {
-  const many = (['committed', 'resting', 'reserve'] as const)
+  const summarized = (['committed', 'resting', 'reserve'] as const)
     .map((use) => ({ use, all: holdings.filter((each) => each.use === use) }))
     .filter(({ use, all }) => all.length > maxRows[use]);
-  const few = holdings.filter((each) => !many.some(({ use }) => use === each.use));
-  return [...few.map(rowOf), ...many.map(({ use, all }) => summaryOf(use, all))];
+  const listedSingly = holdings.filter((each) => !summarized.some(({ use }) => use === each.use));
+  return [...listedSingly.map(rowOf), ...summarized.map(({ use, all }) => summaryOf(use, all))];
 }
 
 /** The rows without the reserve, which the pool's title counts, and without the protocol's name for each use. */
@@ -210,8 +210,12 @@ function summaryOf(use: HoldingStatus['use'], all: readonly HoldingStatus[]): re
   if (use === 'committed') {
     const closed = all.filter((each) => each.closed).length;
     const inUse = `${all.filter(({ used }) => used > 0).length} of them in use`;
-    const some = closed === 0 ? '' : `, ${closed} closed to new allocations`;
-    return [`${all.length} prefixes`, use, `${inUse}${some}; hedgerow status --json lists all`];
+    const closedText = closed === 0 ? '' : `, ${closed} closed to new allocations`;
+    return [
+      `${all.length} prefixes`,
+      use,
+      `${inUse}${closedText}; hedgerow status --json lists all`,
+    ];
   }
   const lengths = [...new Set(all.map(({ prefix }) => Number(prefix.split('/')[1])))];
   const [minLength, maxLength] = [Math.min(...lengths), Math.max(...lengths)];
@@ -233,15 +237,17 @@ function guardianText({ guardians }: Status, colour: boolean): string {
   if (guardians.members.length === 0) return 'guardians  this host itself';
   const { epoch, members, quorum, reachable, connections } = guardians;
   const names = connections.map(({ member, name, connected }) => {
-    const who = name || shortId(member);
-    return connected ? who : tint(`${who} (unreachable)`, 'doubtful', colour);
+    const memberName = name || shortId(member);
+    return connected ? memberName : colourByTone(`${memberName} (unreachable)`, 'doubtful', colour);
   });
   const needed =
-    reachable < quorum ? tint(`TOO FEW: ${quorum} needed`, 'bad', colour) : `${quorum} needed`;
+    reachable < quorum
+      ? colourByTone(`TOO FEW: ${quorum} needed`, 'bad', colour)
+      : `${quorum} needed`;
   return `guardians  ${reachable} of ${members.length} reachable, ${needed} (epoch ${epoch})\n  ${names.join(', ')}`;
 }
 
-function holdDownEnd(
+function holdDownEndText(
   leftMs: number,
   { holdDownExtended, holdDownCommands }: PoolStatus,
   pins: readonly PinStatus[],
@@ -276,9 +282,9 @@ function offlineText(status: StatusWithNodes, isVerbose: boolean): readonly stri
     return [`${title}  not usable until you confirm this disk\n${table(rows)}`];
   const { pinAwaits = [] } = offline;
   const effect = offline.pinned?.length ? 'the others become usable' : 'the time limit ends';
-  const waits = `\n  ${effect} once this host gets a confirmation from ${listed(pinAwaits, maxListed)}${pinAdvice(status, pinAwaits)}`;
-  const term = offline.pinned?.length ? pinnedText(offline, isVerbose) : termText(offline);
-  return [`${title}  ${term}\n${table(rows)}${pinAwaits.length > 0 ? waits : ''}`];
+  const waitText = `\n  ${effect} once this host gets a confirmation from ${listed(pinAwaits, maxListed)}${pinAdvice(status, pinAwaits)}`;
+  const validity = offline.pinned?.length ? pinnedText(offline, isVerbose) : validityText(offline);
+  return [`${title}  ${validity}\n${table(rows)}${pinAwaits.length > 0 ? waitText : ''}`];
 }
 
 /** The step that gets the confirmations of `awaited`, which has names or ids. Connected, current hosts need none. */
@@ -292,26 +298,28 @@ function pinAdvice(
     told !== undefined && told.version.localeCompare(version, 'en', { numeric: true }) < 0;
   const absent = awaitedAmong(peers.filter(({ connected, apart }) => !connected && !apart));
   if (absent.length > 0) return `: start Hedgerow on ${listed(absent, maxListed)}`;
-  const older = awaitedAmong(nodes.filter(isOlder));
-  return older.length > 0 ? `: upgrade Hedgerow on ${listed(older, maxListed)}` : '';
+  const outdatedHosts = awaitedAmong(nodes.filter(isOlder));
+  return outdatedHosts.length > 0
+    ? `: upgrade Hedgerow on ${listed(outdatedHosts, maxListed)}`
+    : '';
 }
 
-const startedAlone = 'this host started alone and can use them';
+const startedAloneText = 'this host started alone and can use them';
 
 function pinnedText({ state, blocks, pinned = [] }: OfflineStatus, isVerbose: boolean): string {
-  const use = state === 'in-use' ? startedAlone : 'usable after a reboot';
+  const use = state === 'in-use' ? startedAloneText : 'usable after a reboot';
   const isPartial = pinned.length < blocks.length;
   if (!isVerbose) return `${isPartial ? 'some of these: ' : ''}${use}, with no time limit`;
-  const which = isPartial ? `${pinned.length} of ${blocks.length} ` : '';
-  return `${which}pinned: ${use}, with no time limit`;
+  const countPrefix = isPartial ? `${pinned.length} of ${blocks.length} ` : '';
+  return `${countPrefix}pinned: ${use}, with no time limit`;
 }
 
-function termText({ state, until }: OfflineStatus): string {
+function validityText({ state, until }: OfflineStatus): string {
   switch (state) {
     case 'standby':
       return `usable after a reboot until ${until}`;
     case 'in-use':
-      return `${startedAlone} until ${until}`;
+      return `${startedAloneText} until ${until}`;
     case 'expired':
       return `expired at ${until}`;
     case 'clock-behind':
@@ -321,7 +329,7 @@ function termText({ state, until }: OfflineStatus): string {
   }
 }
 
-const maxNamed = 20;
+const maxNamesShown = 20;
 
 /**
  * The paragraph on checkpoints in `hedgerow status`. There is none before the first checkpoint, unless that is offered,
@@ -330,15 +338,15 @@ const maxNamed = 20;
 export function checkpointText(report: CheckpointReport | undefined): readonly string[] {
   if (report === undefined) return [];
   const { generation, id, entries, dueAt, waitsFor, offered } = report;
-  const own = id === undefined ? 'none' : `generation ${generation}, id ${id}`;
+  const currentText = id === undefined ? 'none' : `generation ${generation}, id ${id}`;
   if (offered !== undefined)
     return [
-      `checkpoint  ${own}\n  Other hosts offer generation ${offered.generation}. Until this host takes it, its list of hosts, guardians and address counts may be out of date.`,
+      `checkpoint  ${currentText}\n  Other hosts offer generation ${offered.generation}. Until this host takes it, its list of hosts, guardians and address counts may be out of date.`,
     ];
-  if (id !== undefined) return [`checkpoint  ${own}`];
+  if (id !== undefined) return [`checkpoint  ${currentText}`];
   if (entries < dueAt || waitsFor.length === 0) return [];
   const names = waitsFor.map(nameOrId).sort();
   return [
-    `checkpoint  the first one waits for ${plural(names.length, 'host')} to be upgraded: ${listed(names, maxNamed)}`,
+    `checkpoint  the first one waits for ${plural(names.length, 'host')} to be upgraded: ${listed(names, maxNamesShown)}`,
   ];
 }

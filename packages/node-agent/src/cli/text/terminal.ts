@@ -12,7 +12,7 @@ export interface Screen {
 const palette = [114, 117, 180, 216, 183, 223, 152, 80, 150, 147, 222, 141];
 
 /** Puts text on the palette's background colour at `index`. Unchanged without `colour` or an index. */
-export function paint(text: string, index: number | undefined, colour: boolean): string {
+export function colourByIndex(text: string, index: number | undefined, colour: boolean): string {
   if (!colour || index === undefined) return text;
   return `\u001b[30;48;5;${palette[index % palette.length]}m${text}\u001b[0m`;
 }
@@ -23,7 +23,7 @@ const tones = { good: 32, doubtful: 33, bad: 31, quiet: 2 } as const;
 export type Tone = keyof typeof tones;
 
 /** Colours text by its severity, if `colour` is set. */
-export function tint(text: string, tone: Tone | undefined, colour: boolean): string {
+export function colourByTone(text: string, tone: Tone | undefined, colour: boolean): string {
   return colour && tone !== undefined ? `\u001b[${tones[tone]}m${text}\u001b[0m` : text;
 }
 
@@ -43,7 +43,10 @@ export function table(rows: readonly (readonly string[])[]): string {
 }
 
 /** A table under a line of titles; columns that are empty in every row are omitted. */
-export function titled(titles: readonly string[], rows: readonly (readonly string[])[]): string {
+export function tableWithHeader(
+  titles: readonly string[],
+  rows: readonly (readonly string[])[],
+): string {
   const used = titles.map((_, column) => rows.some((row) => (row[column] ?? '') !== ''));
   return table([titles, ...rows].map((row) => row.filter((_, column) => used[column])));
 }

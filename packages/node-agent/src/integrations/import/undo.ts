@@ -50,7 +50,7 @@ interface Returned {
 /** The options of `hedgerow import --undo`. */
 export interface UndoOptions {
   /** True to carry out the undo, and false to only report what it would do. */
-  readonly isReal: boolean;
+  readonly shouldApply: boolean;
   /** The operator confirms that the old allocator knows the addresses of the other nodes. */
   readonly isForced: boolean;
 }
@@ -62,7 +62,7 @@ export interface UndoOptions {
 export async function undoNetwork(
   site: Site,
   network: CniNetwork,
-  { isReal, isForced }: UndoOptions,
+  { shouldApply, isForced }: UndoOptions,
 ): Promise<Result<WayBack>> {
   const read = readOldNetwork(network.conf, network.allocator, network.options);
   if (!read.ok) return read;
@@ -75,13 +75,13 @@ export async function undoNetwork(
     ({ pool }) => old.isDone || stageIn(cluster.value, pool) === 'importing',
   );
   const isShared = old.source === 'whereabouts';
-  if (isReal) {
+  if (shouldApply) {
     const fenced = await migrate(site, undoSteps(cluster.value, ranges, { isShared, isForced }));
     const forgotten = fenced.ok ? forgetImport(site, old.file.label) : fenced;
     if (!forgotten.ok) return forgotten;
   }
   if (!old.isDone) return ok({ held: [], notes: [`${network.conf} already uses ${old.source}`] });
-  const quiet = isReal ? await untilAddsEnd() : ok(undefined);
+  const quiet = shouldApply ? await untilAddsEnd() : ok(undefined);
   const way = quiet.ok ? wayBack(site, old) : quiet;
   if (!way.ok) return way;
   const { held } = way.value;
@@ -89,7 +89,7 @@ export async function undoNetwork(
   const checked =
     isShared && !isKnown ? checkListed(old, network, held, cluster.value) : ok(undefined);
   if (!checked.ok) return checked;
-  if (!isReal) return way;
+  if (!shouldApply) return way;
   const filled = isShared ? ok(undefined) : await fillHostLocal(site, old, held);
   if (!filled.ok) return filled;
   const cleaned = old.file.isObject ? makeAppliable(site, backupPath(network.conf)) : ok(undefined);
@@ -105,7 +105,7 @@ export async function undoNetwork(
 export async function undoDocker(
   site: Site,
   name: string,
-  { isReal, isForced }: UndoOptions,
+  { shouldApply, isForced }: UndoOptions,
 ): Promise<Result<WayBack>> {
   const ranges = rememberedRanges(site, name);
   if (!ranges.ok) return ranges;
@@ -114,8 +114,8 @@ export async function undoDocker(
   const cluster = await readCluster(site);
   if (!cluster.ok) return cluster;
   const steps = undoSteps(cluster.value, ranges.value, { isShared: true, isForced });
-  const fenced = await migrate(site, isReal ? steps : []);
-  const forgotten = fenced.ok && isReal ? forgetImport(site, name) : fenced;
+  const fenced = await migrate(site, shouldApply ? steps : []);
+  const forgotten = fenced.ok && shouldApply ? forgetImport(site, name) : fenced;
   const allocator = forgotten.ok ? site.allocatorOf('docker') : forgotten;
   if (!allocator.ok) return allocator;
   const listed = allocator.value.list();
@@ -131,7 +131,7 @@ export async function undoDocker(
       `Hedgerow allocated ${addresses}, which Docker's allocator would not know. ${todo}.`,
     );
   }
-  for (const { attachment, address } of isReal ? inside : []) {
+  for (const { attachment, address } of shouldApply ? inside : []) {
     const released = allocator.value.release({ attachment, address });
     if (!released.ok) return released;
   }

@@ -18,10 +18,16 @@ import {
 } from '../../../integrations/kubernetes/index.ts';
 import { removeDurably } from '../../../support/disk.ts';
 import { parsePools } from '../init.ts';
-import { memberHere } from '../join.ts';
+import { localMembership } from '../join.ts';
 import type { CommandContext } from '../types.ts';
-import { ensureKey, needsKey, signerIn, syncSecrets, withKey } from './secrets.ts';
-import { appliedKey, routesKey, type Setting, tokenKey } from './setting.ts';
+import {
+  ensureKey,
+  refuseMissingKey,
+  signerFromSecret,
+  syncSecrets,
+  withAuthorityKeyFile,
+} from './secrets.ts';
+import { appliedPoolsAnnotation, type KubernetesSettings, routesKey, tokenKey } from './setting.ts';
 
 /** The cluster that the Secret's token belongs to. */
 interface Settled {
@@ -38,38 +44,44 @@ interface Settled {
  */
 export async function ensureCluster(
   context: CommandContext,
-  setting: Setting,
+  settings: KubernetesSettings,
   onCreated?: (founder: Born) => Promise<unknown>,
 ): Promise<Result<Settled | undefined>> {
-  const { client } = setting;
-  const secret = await syncSecrets(setting);
+  const { client } = settings;
+  const secret = await syncSecrets(settings);
   if (!secret.ok)
-    return secret.error.code === 'conflict' ? ensureCluster(context, setting, onCreated) : secret;
+    return secret.error.code === 'conflict' ? ensureCluster(context, settings, onCreated) : secret;
   const token = valueIn(secret.value, tokenKey);
-  if (token !== undefined) return settle(context, `${token}`);
+  if (token !== undefined) return finalizeFounding(context, `${token}`);
   const pools = parsePools(context.config.newCluster.pools);
   if (!pools.ok) return pools;
-  const here = await memberHere(context);
-  if (!here.ok) return here;
-  if (here.value !== undefined) return ok(undefined);
-  const alone = await checkNoAgents(setting);
-  if (!alone.ok) return alone;
-  const clear = await checkNoPods(context, client, pools.value);
-  if (!clear.ok) return clear;
-  const made = await found(context, setting, pools.value);
-  if (!made.ok) return made;
+  const membership = await localMembership(context);
+  if (!membership.ok) return membership;
+  if (membership.value !== undefined) return ok(undefined);
+  const noAgents = await checkNoAgents(settings);
+  if (!noAgents.ok) return noAgents;
+  const noPods = await checkNoPods(context, client, pools.value);
+  if (!noPods.ok) return noPods;
+  const created = await foundProvisional(context, settings, pools.value);
+  if (!created.ok) return created;
   // One write stores both, so no agent starts without the mode.
-  const data = { [tokenKey]: btoa(made.value.token), [routesKey]: routesOfNew(context.config) };
+  const data = {
+    [tokenKey]: btoa(created.value.token),
+    [routesKey]: newClusterRouteMode(context.config),
+  };
   const written = await updateSecret(client, secret.value, { data });
-  if (written.ok) await onCreated?.(made.value);
+  if (written.ok) await onCreated?.(created.value);
   // Call `ensureCluster` again, which copies the token to the backup Secret before the cluster gets its first member.
   return written.ok || written.error.code === 'conflict'
-    ? ensureCluster(context, setting, onCreated)
+    ? ensureCluster(context, settings, onCreated)
     : written;
 }
 
 /** A new cluster gets the tunnel, which works on any network, unless its configuration names `host-gw`. In base64. */
-function routesOfNew({ routes, hasInstalledRoutes }: CommandContext['config']): string | undefined {
+function newClusterRouteMode({
+  routes,
+  hasInstalledRoutes,
+}: CommandContext['config']): string | undefined {
   return routes === 'host-gw' && !hasInstalledRoutes ? undefined : btoa('vxlan');
 }
 
@@ -79,10 +91,10 @@ function routesOfNew({ routes, hasInstalledRoutes }: CommandContext['config']): 
  */
 export async function replaceCluster(
   context: CommandContext,
-  setting: Setting,
+  settings: KubernetesSettings,
   secret: Secret,
 ): Promise<Result<Born>> {
-  const { client, authoritySecret } = setting;
+  const { client, authoritySecret } = settings;
   const pools = parsePools(context.config.newCluster.pools);
   if (!pools.ok) return pools;
   const pods = await readPodAddresses(client);
@@ -90,16 +102,16 @@ export async function replaceCluster(
   const live = pods.value.filter(({ isStale }) => !isStale);
   const unused = await checkUnused(live, pools.value);
   if (!unused.ok) return unused;
-  const signer = await signerIn(client, authoritySecret);
+  const signer = await signerFromSecret(client, authoritySecret);
   if (!signer.ok) return signer;
-  if (signer.value === undefined) return needsKey(setting, 'create a new cluster');
-  return foundOver(context, setting, pools.value, secret);
+  if (signer.value === undefined) return refuseMissingKey(settings, 'create a new cluster');
+  return foundReplacement(context, settings, pools.value, secret);
 }
 
 /** It works in a folder of its own, because the agent's pod still joins with the old token, which discards a provisional cluster. */
-async function foundOver(
+async function foundReplacement(
   context: CommandContext,
-  setting: Setting,
+  settings: KubernetesSettings,
   pools: readonly Pool[],
   secret: Secret,
 ): Promise<Result<Born>> {
@@ -110,23 +122,27 @@ async function foundOver(
   const { config } = context;
   const prepared = prepareStateDirectory(config.state);
   if (!prepared.ok) return prepared;
-  const aside = join(config.state, 'replacing');
-  const made = await found({ ...context, config: { ...config, state: aside } }, setting, pools);
-  if (!made.ok) return made;
-  const written = await updateSecret(setting.client, secret, {
-    data: { [tokenKey]: Buffer.from(made.value.token).toString('base64') },
-    annotations: { [appliedKey]: undefined },
+  const stagingDir = join(config.state, 'replacing');
+  const created = await foundProvisional(
+    { ...context, config: { ...config, state: stagingDir } },
+    settings,
+    pools,
+  );
+  if (!created.ok) return created;
+  const written = await updateSecret(settings.client, secret, {
+    data: { [tokenKey]: Buffer.from(created.value.token).toString('base64') },
+    annotations: { [appliedPoolsAnnotation]: undefined },
   });
-  const moved = written.ok ? moveState(foundingPath(aside), config.state) : written;
-  removeDurably(aside, { recursive: true });
-  return moved.ok ? made : moved;
+  const moved = written.ok ? moveState(foundingPath(stagingDir), config.state) : written;
+  removeDurably(stagingDir, { recursive: true });
+  return moved.ok ? created : moved;
 }
 
 /**
  * Refuses to create a cluster while agent pods run, because they already have a cluster whose token was lost. Code:
  * `cluster-exists`.
  */
-async function checkNoAgents({ client, joinSecret }: Setting): Promise<Result<void>> {
+async function checkNoAgents({ client, joinSecret }: KubernetesSettings): Promise<Result<void>> {
   const nodes = await readAgentNodes(client);
   // Ignore a missing permission to list pods here, because `checkNoPods` reports it.
   if (!nodes.ok) return nodes.error.code === 'forbidden' ? ok(undefined) : nodes;
@@ -148,20 +164,22 @@ async function checkNoPods(
   client: KubernetesClient,
   pools: readonly Pool[],
 ): Promise<Result<void>> {
-  const { checkBeforeInit, earlierCluster, ignoresLive } = await import('../../earlierCluster.ts');
-  const here = checkBeforeInit(context, pools);
-  if (!here.ok || ignoresLive(context.command)) return here;
+  const { checkBeforeInit, earlierCluster, ignoresLiveAddresses } = await import(
+    '../../earlierCluster.ts'
+  );
+  const localCheck = checkBeforeInit(context, pools);
+  if (!localCheck.ok || ignoresLiveAddresses(context.command)) return localCheck;
   const pods = await readPodAddresses(client);
   if (!pods.ok) {
-    const blind = `Cannot list the pods to check that none has an address of the pools: ${pods.error.message}`;
+    const listFailure = `Cannot list the pods to check that none has an address of the pools: ${pods.error.message}`;
     // Only warn on a first installation. It must work with earlier manifests, which do not permit listing pods.
     if (earlierCluster(context.config.run) === undefined) {
-      context.io.err(`warning: ${blind}`);
+      context.io.err(`warning: ${listFailure}`);
       return ok(undefined);
     }
     return refuse(
       'live-addresses',
-      `${blind} An earlier cluster ran on this node, and its pods may still run on others. Apply the current ` +
+      `${listFailure} An earlier cluster ran on this node, and its pods may still run on others. Apply the current ` +
         'manifests, or check the pods yourself and add --ignore-live-addresses. Nothing was changed.',
     );
   }
@@ -173,20 +191,20 @@ export async function checkUnused(
   pods: readonly PodAddress[],
   pools: readonly Pool[],
 ): Promise<Result<void>> {
-  const { insidePools, liveText } = await import('../../earlierCluster.ts');
-  const inside = insidePools(pods, pools);
-  if (inside.length === 0) return ok(undefined);
+  const { insidePools, liveAddressesText } = await import('../../earlierCluster.ts');
+  const overlapping = insidePools(pods, pools);
+  if (overlapping.length === 0) return ok(undefined);
   return refuse(
     'live-addresses',
-    `Pods already have addresses of the pools: ${liveText(inside)}. Hedgerow would allocate them again. Delete these pods, or ` +
+    `Pods already have addresses of the pools: ${liveAddressesText(overlapping)}. Hedgerow would allocate them again. Delete these pods, or ` +
       'choose a pool that does not overlap. To take them over from another allocator, see docs/how-to/migrate.md. Nothing was changed.',
   );
 }
 
 /** Creates a provisional cluster and returns its founder and token. A node that joins with that token may admit others. */
-async function found(
+async function foundProvisional(
   { config }: CommandContext,
-  { client, authoritySecret, ttlMs }: Setting,
+  { client, authoritySecret, ttlMs }: KubernetesSettings,
   pools: readonly Pool[],
 ): Promise<Result<Born & { readonly token: string }>> {
   const keyStored = await ensureKey(client, authoritySecret);
@@ -196,7 +214,7 @@ async function found(
     import('../../firstToken.ts'),
   ]);
   const { cluster, authorities } = config.newCluster;
-  return withKey(client, authoritySecret, async (authorityKey) => {
+  return withAuthorityKeyFile(client, authoritySecret, async (authorityKey) => {
     if (authorityKey === undefined) {
       return refuse(
         'kubernetes',
@@ -204,11 +222,11 @@ async function found(
       );
     }
     const { state: stateDir } = config;
-    const made = initStagedCluster({ stateDir, cluster, pools, authorities, authorityKey });
-    if (!made.ok) return made;
+    const created = initStagedCluster({ stateDir, cluster, pools, authorities, authorityKey });
+    if (!created.ok) return created;
     const state = foundingPath(stateDir);
     const token = firstToken({ ...config, state }, pools, Date.now(), { ttlMs, role: 'operator' });
-    return token.ok ? ok({ ...made.value, token: token.value }) : token;
+    return token.ok ? ok({ ...created.value, token: token.value }) : token;
   });
 }
 
@@ -216,7 +234,10 @@ async function found(
  * Makes this node the first member of the join token's cluster, if this node created that cluster. If this node began
  * to create a different cluster, that one is discarded.
  */
-async function settle({ config }: CommandContext, text: string): Promise<Result<Settled>> {
+async function finalizeFounding(
+  { config }: CommandContext,
+  text: string,
+): Promise<Result<Settled>> {
   const [{ resolveStagedCluster }, { decodeToken }] = await Promise.all([
     import('../../../agent/index.ts'),
     import('../../../identity/token/index.ts'),
@@ -224,6 +245,6 @@ async function settle({ config }: CommandContext, text: string): Promise<Result<
   const token = decodeToken(text);
   if (!token.ok) return token;
   const { network } = token.value.invitation;
-  const first = resolveStagedCluster(config.state, network);
-  return first.ok ? ok({ network, isFirst: first.value !== undefined }) : first;
+  const founder = resolveStagedCluster(config.state, network);
+  return founder.ok ? ok({ network, isFirst: founder.value !== undefined }) : founder;
 }

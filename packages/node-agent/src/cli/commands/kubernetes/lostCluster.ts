@@ -28,14 +28,14 @@ import {
 } from '../../../integrations/nodeLifecycle/index.ts';
 import { checkUnused } from '../../../store/index.ts';
 import { listed } from '../../../support/text.ts';
-import { memberHere } from '../join.ts';
+import { localMembership } from '../join.ts';
 import { replaceCluster } from './founding.ts';
-import { sponsorsIn } from './restored.ts';
+import { sponsorAddresses } from './restored.ts';
 import { type Manager, tokenKey } from './setting.ts';
-import { findAnswering } from './sponsorCheck.ts';
+import { findReachableSponsor } from './sponsorCheck.ts';
 
 /** The annotation on the join Secret with which an operator confirms that nothing is left of the cluster that it names. */
-const destroyedKey = 'hedgerow.dev/destroyed';
+const destroyedAnnotation = 'hedgerow.dev/destroyed';
 const maxSponsors = 4;
 
 /**
@@ -50,7 +50,7 @@ export async function recoverJoining(manager: Manager): Promise<Result<boolean>>
   const token = decodeToken(`${valueIn(secret.value, tokenKey)}`);
   if (!token.ok) return token;
   const { network } = token.value.invitation;
-  const isConfirmed = secret.value.metadata.annotations?.[destroyedKey] === network;
+  const isConfirmed = secret.value.metadata.annotations?.[destroyedAnnotation] === network;
   const stored = await readRoster(client, rosterSecretOf(joinSecret));
   if (!stored.ok) return stored;
   if (!(await isWithoutMember(manager, !stored.value.isHome))) return ok(false);
@@ -71,24 +71,26 @@ export async function recoverJoining(manager: Manager): Promise<Result<boolean>>
   const agents = await readAgentNodes(client);
   if (!agents.ok) return agents;
   if (agents.value.length > 0) return ok(false);
-  const sponsors = sponsorsIn(token.value.dial);
+  const sponsors = sponsorAddresses(token.value.dial);
   const recorded = (roster?.bindings ?? []).flatMap(({ address }) => address ?? []);
-  const answering = await findAnswering(token.value, [
+  const reachableAddress = await findReachableSponsor(token.value, [
     ...sponsors,
-    ...placesAt(sponsors, recorded),
+    ...agentMultiaddrs(sponsors, recorded),
   ]);
-  if (answering !== undefined) {
-    const isUsable = !stored.value.isHome || sponsors.some((place) => place.startsWith(answering));
+  if (reachableAddress !== undefined) {
+    const isUsable =
+      !stored.value.isHome || sponsors.some((multiaddr) => multiaddr.startsWith(reachableAddress));
     if (isUsable) return ok(false);
-    const written = await pointToken(manager, secret.value, token.value, [answering]);
+    const written = await setTokenAddresses(manager, secret.value, token.value, [reachableAddress]);
     return written.ok ? ok(false) : written;
   }
-  const doubt = doubtAbout(manager, roster, stored.value.isHome);
-  if (doubt === undefined || isConfirmed) return replaceLost(manager, secret.value, network);
-  const command = `kubectl --namespace ${client.namespace} annotate --overwrite secret ${joinSecret} ${destroyedKey}=${network}`;
+  const survivalReason = whyClusterMaySurvive(manager, roster, stored.value.isHome);
+  if (survivalReason === undefined || isConfirmed)
+    return replaceLostCluster(manager, secret.value, network);
+  const command = `kubectl --namespace ${client.namespace} annotate --overwrite secret ${joinSecret} ${destroyedAnnotation}=${network}`;
   return refuse(
     'cluster-lost',
-    `No agent runs that could admit this node, and ${doubt}. If no machine uses the cluster's addresses any more, run \`${command}\` to create a new cluster; otherwise that duplicates addresses`,
+    `No agent runs that could admit this node, and ${survivalReason}. If no machine uses the cluster's addresses any more, run \`${command}\` to create a new cluster; otherwise that duplicates addresses`,
   );
 }
 
@@ -96,11 +98,11 @@ export async function recoverJoining(manager: Manager): Promise<Result<boolean>>
 async function isWithoutMember({ context }: Manager, mayArchive: boolean): Promise<boolean> {
   if (checkUnused(context.config.state).ok) return true;
   if (!mayArchive) return false;
-  const here = await memberHere(context);
-  return here.ok && here.value === undefined && archiveMember(context.config.state).ok;
+  const membership = await localMembership(context);
+  return membership.ok && membership.value === undefined && archiveMember(context.config.state).ok;
 }
 
-async function replaceLost(
+async function replaceLostCluster(
   manager: Manager,
   secret: Secret,
   former: NetworkId,
@@ -113,20 +115,21 @@ async function replaceLost(
 }
 
 /** Why the cluster may have outlived its Nodes. Undefined if it cannot have. */
-function doubtAbout(
+function whyClusterMaySurvive(
   { deletedMeansDestroyed }: Manager,
   roster: Roster | undefined,
-  isHome: boolean,
+  isOfThisCluster: boolean,
 ): string | undefined {
   if (roster === undefined) return "the cluster's members were never recorded";
-  if (!isHome) return 'the Secrets come from another Kubernetes cluster, which may still run pods';
+  if (!isOfThisCluster)
+    return 'the Secrets come from another Kubernetes cluster, which may still run pods';
   if (roster.remainder !== undefined) return `the cluster had ${roster.remainder}`;
   if (deletedMeansDestroyed) return undefined;
   return 'the deleted Nodes may still run pods, because nodes.deletedMeansDestroyed is off';
 }
 
 /** The multiaddrs of the agents on these hosts. All agents listen on one port. */
-function placesAt(dial: readonly string[], hosts: readonly string[]): readonly string[] {
+function agentMultiaddrs(dial: readonly string[], hosts: readonly string[]): readonly string[] {
   const port = /\/tcp\/(\d+)/.exec(dial.join())?.[1];
   return hosts.map((host) => `/ip${isIP(host)}/${host}/tcp/${port}`);
 }
@@ -140,16 +143,21 @@ async function redirectToken(
   nodes: Nodes,
 ): Promise<Result<unknown>> {
   const hosts = [...new Set(remaining.flatMap(({ name }) => nodes.get(name)?.address ?? []))];
-  const isUsable = token.dial.some((place) => {
-    const [, , host = '', , , , id] = place.split('/');
+  const isUsable = token.dial.some((multiaddr) => {
+    const [, , host = '', , , , id] = multiaddr.split('/');
     if (id === undefined) return hosts.includes(host);
     return remaining.some(({ member, name }) => member === id && nodes.get(name)?.address === host);
   });
   if (isUsable || hosts.length === 0) return ok(undefined);
-  return pointToken(manager, secret, token, placesAt(token.dial, hosts.slice(0, maxSponsors)));
+  return setTokenAddresses(
+    manager,
+    secret,
+    token,
+    agentMultiaddrs(token.dial, hosts.slice(0, maxSponsors)),
+  );
 }
 
-async function pointToken(
+async function setTokenAddresses(
   { client, log }: Manager,
   secret: Secret,
   token: ReadToken,

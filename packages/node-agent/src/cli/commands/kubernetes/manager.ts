@@ -24,29 +24,35 @@ import {
 } from '../../../integrations/kubernetes/index.ts';
 import { waitFor } from '../../ask.ts';
 import { publish } from '../../authority.ts';
-import { ignoresLive } from '../../earlierCluster.ts';
-import { placeFile } from '../../placeFile.ts';
+import { ignoresLiveAddresses } from '../../earlierCluster.ts';
+import { installFile } from '../../placeFile.ts';
 import { hostWarnings } from '../../poolWarnings.ts';
-import { grow, newParts } from '../poolSpace.ts';
+import { addedPrefixPools, growPool } from '../poolSpace.ts';
 import { checkUnused, ensureCluster } from './founding.ts';
 import { checkKnowsRoster, recordFounder, recoverJoining } from './lostCluster.ts';
 import { runNodeDuties } from './nodeDuties.ts';
-import { isRenewalDue, namesMoved, namesOnlyLost, promoteAll } from './renewal.ts';
+import { allSponsorsUnreachable, hasMovedSponsor, isRenewalDue, promoteAll } from './renewal.ts';
 import { checkRestored, restoredProblem } from './restored.ts';
-import { checkKeyOffline, needsKey, storeToken, syncSecrets, withKey } from './secrets.ts';
-import { appliedKey, type Manager, tokenKey } from './setting.ts';
+import {
+  checkKeyOffline,
+  refuseMissingKey,
+  storeToken,
+  syncSecrets,
+  withAuthorityKeyFile,
+} from './secrets.ts';
+import { appliedPoolsAnnotation, type Manager, tokenKey } from './setting.ts';
 
-const pauseMs = 5_000;
+const roundIntervalMs = 5_000;
 /** The longer pause after the refusal `live-addresses`, because each such round lists all pods. */
-const livePauseMs = 30_000;
+const liveAddressesRetryMs = 30_000;
 /** The refusals of a round that the manager's Node shows. */
-const shownCodes: ReadonlySet<string> = new Set(['cluster-lost', 'restored']);
+const nodeAlarmCodes: ReadonlySet<string> = new Set(['cluster-lost', 'restored']);
 
 /**
  * Runs the rounds of `hedgerow kubernetes manage` until the process is told to stop. After each round, `statusFile` has
  * one line: `ok`, or what is wrong.
  */
-export async function manage(
+export async function runManager(
   manager: Manager,
   statusFile: string | undefined,
 ): Promise<Result<void>> {
@@ -66,27 +72,29 @@ async function runRounds(
   problems: Map<string, NodeAlarm>,
 ): Promise<Result<void>> {
   const { log, nodeName = '' } = manager;
-  let last = '';
+  let lastStatus = '';
   while (!signal.aborted) {
-    const outcome = await round(manager);
+    const outcome = await runRound(manager);
     const status = outcome.ok ? 'ok' : outcome.error.message.replaceAll('\n', ' ');
-    if (status !== last) {
+    if (status !== lastStatus) {
       if (outcome.ok) log.info({}, 'the join token, the roles and the pools are up to date');
       else log.warn({ code: outcome.error.code }, status);
       const line = Buffer.from(`${status}\n`);
-      const written = statusFile === undefined ? ok(undefined) : placeFile(statusFile, line, 0o644);
+      const written =
+        statusFile === undefined ? ok(undefined) : installFile(statusFile, line, 0o644);
       if (!written.ok) return written;
     }
-    last = status;
-    if (!outcome.ok && shownCodes.has(outcome.error.code)) problems.set(nodeName, outcome.error);
+    lastStatus = status;
+    if (!outcome.ok && nodeAlarmCodes.has(outcome.error.code))
+      problems.set(nodeName, outcome.error);
     else problems.clear();
-    const isCostly = !outcome.ok && outcome.error.code === 'live-addresses';
-    await pause(isCostly ? livePauseMs : pauseMs, signal);
+    const hasLiveAddresses = !outcome.ok && outcome.error.code === 'live-addresses';
+    await pause(hasLiveAddresses ? liveAddressesRetryMs : roundIntervalMs, signal);
   }
   return ok(undefined);
 }
 
-async function round(manager: Manager): Promise<Result<unknown>> {
+async function runRound(manager: Manager): Promise<Result<unknown>> {
   const { context, client, authoritySecret, log } = manager;
   const cluster = await ensureCluster(context, manager, (founder) => {
     log.info({}, 'created the cluster, with this node as its first member');
@@ -118,9 +126,9 @@ async function round(manager: Manager): Promise<Result<unknown>> {
       `The agent of this node belongs to the cluster ${network}, but the join token to ${cluster.value?.network}. Remove Hedgerow's state from this node; see docs/how-to/kubernetes.md.`,
     );
   }
-  return withKey(client, authoritySecret, async (keyFile) => {
+  return withAuthorityKeyFile(client, authoritySecret, async (keyFile) => {
     // One failure must not hold up the other duties: an unusable key or a bad pool never stops the renewal of the token.
-    const signer = await useKey(manager, network, keyFile);
+    const signer = await loadKeyAndPromote(manager, network, keyFile);
     const renewed = await renewToken(manager, member);
     const pools = await applyPools(manager, signer.ok ? signer.value : undefined);
     return [signer, renewed, pools].find((result) => !result.ok) ?? ok(undefined);
@@ -128,7 +136,7 @@ async function round(manager: Manager): Promise<Result<unknown>> {
 }
 
 /** Checks the authority key, and makes new members operators with it. Undefined if the key is deliberately kept elsewhere. */
-async function useKey(
+async function loadKeyAndPromote(
   manager: Manager,
   network: NetworkId,
   keyFile: string | undefined,
@@ -138,10 +146,10 @@ async function useKey(
   const key = loadAuthorityKey(keyFile);
   const secret = `The Secret ${manager.authoritySecret}`;
   if (!key.ok) return refuse(key.error.code, `${secret} has no usable key: ${key.error.message}`);
-  const known = await callAgent(config.run, 'GET /v1/authorities');
-  if (!known.ok) return known;
+  const report = await callAgent(config.run, 'GET /v1/authorities');
+  if (!report.ok) return report;
   const signer = signerOf(key.value);
-  if (!known.value.authorities.some((authority) => authority.key === signer.member)) {
+  if (!report.value.authorities.some((authority) => authority.key === signer.member)) {
     return refuse(
       'not-authority',
       `${secret} contains the key ${signer.member}, which is not an authority of this cluster. Replace it with one that "hedgerow authority ls" lists.`,
@@ -161,21 +169,21 @@ async function renewToken(manager: Manager, self: string): Promise<Result<unknow
   const others = members.value.filter(({ member }) => member !== self);
   const isUsable =
     token.ok &&
-    !namesOnlyLost(token.value, members.value) &&
-    !namesMoved(token.value, members.value);
+    !allSponsorsUnreachable(token.value, members.value) &&
+    !hasMovedSponsor(token.value, members.value);
   if (isUsable && !isRenewalDue(token.value, others, ttlMs, Date.now())) return ok(undefined);
-  const current = await checkKnowsRoster(manager);
-  if (!current.ok) return current;
+  const rosterCheck = await checkKnowsRoster(manager);
+  if (!rosterCheck.ok) return rosterCheck;
   const ttlSeconds = Math.floor(ttlMs / 1000);
-  const made = await callAgent(context.config.run, 'POST /v1/tokens', { ttlSeconds });
-  if (!made.ok) return made;
-  const written = await storeToken(manager, context, secret.value, made.value.token);
+  const created = await callAgent(context.config.run, 'POST /v1/tokens', { ttlSeconds });
+  if (!created.ok) return created;
+  const written = await storeToken(manager, context, secret.value, created.value.token);
   if (written.ok) manager.log.info({}, `stored a new join token in the Secret ${joinSecret}`);
   return written;
 }
 
 /** How long to wait for a pool to be added. It takes milliseconds, unless the keystone's owner is unreachable. */
-const additionMs = 5_000;
+const poolAdditionTimeoutMs = 5_000;
 
 /**
  * Adds, grows and changes pools until the cluster has those of the configuration. `signer` is undefined while the
@@ -187,18 +195,18 @@ async function applyPools(manager: Manager, signer: Signer | undefined): Promise
   if (!secret.ok) return secret;
   const existing = await callAgent(context.config.run, 'GET /v1/pools');
   if (!existing.ok) return existing;
-  const applied = appliedIn(secret.value);
+  const applied = appliedPoolSpecs(secret.value);
   const specs = context.config.newCluster.pools;
   const steps = planPools(specs, applied, existing.value);
   if (!steps.ok) return steps;
   for (const warning of unrevertedPools(specs, applied, existing.value)) manager.warnOnce(warning);
   for (const step of steps.value) {
-    const grown = step.isWider ? await widen(manager, step, signer) : ok(undefined);
+    const grown = step.isWider ? await widenPool(manager, step, signer) : ok(undefined);
     if (!grown.ok && grown.error.code !== 'same') return grown;
-    const done = await (step.changes === undefined ? add : change)(manager, step, signer);
+    const done = await (step.changes === undefined ? addPool : changePool)(manager, step, signer);
     if (!done.ok && done.error.code !== 'same') return done;
     applied.set(step.pool.name, step.spec);
-    const annotations = { [appliedKey]: [...applied.values()].join('\n') };
+    const annotations = { [appliedPoolsAnnotation]: [...applied.values()].join('\n') };
     secret = await updateSecret(client, secret.value, { annotations });
     // Update the backup Secret immediately, because rolling back the deployment could replace the join Secret at any
     // moment.
@@ -208,12 +216,12 @@ async function applyPools(manager: Manager, signer: Signer | undefined): Promise
   return ok(undefined);
 }
 
-function appliedIn({ metadata }: Secret): Map<string, string> {
-  const specs = metadata.annotations?.[appliedKey]?.split('\n') ?? [];
+function appliedPoolSpecs({ metadata }: Secret): Map<string, string> {
+  const specs = metadata.annotations?.[appliedPoolsAnnotation]?.split('\n') ?? [];
   return new Map(specs.map((spec) => [spec.replace(/=.*/, '').trim(), spec]));
 }
 
-async function change(
+async function changePool(
   manager: Manager,
   { pool, changes = [] }: PoolStep,
   signer: Signer | undefined,
@@ -222,13 +230,13 @@ async function change(
   const { config } = manager.context;
   // Plan the change even without the private key. That needs only an authority's id, and shows whether anything
   // differs.
-  const known = await callAgent(config.run, 'GET /v1/authorities');
-  if (!known.ok) return known;
-  const writer = signer?.member ?? known.value.authorities[0]?.key ?? '';
+  const report = await callAgent(config.run, 'GET /v1/authorities');
+  if (!report.ok) return report;
+  const writer = signer?.member ?? report.value.authorities[0]?.key ?? '';
   const query = { pool: pool.name, set: changes.join('\n'), writer };
   const plan = await callAgent(config.run, 'GET /v1/pools/change', query);
   if (!plan.ok) return plan;
-  if (signer === undefined) return needsKey(manager, `change pool ${pool.name}`);
+  if (signer === undefined) return refuseMissingKey(manager, `change pool ${pool.name}`);
   const published = await publish(config, [signProperties(signer, plan.value.change)]);
   if (!published.ok) return published;
   manager.log.info({}, `changed pool ${pool.name}: ${changes.join(', ')}`);
@@ -236,19 +244,19 @@ async function change(
   return published;
 }
 
-async function add(
+async function addPool(
   manager: Manager,
   { spec, pool }: PoolStep,
   signer: Signer | undefined,
 ): Promise<Result<unknown>> {
-  if (signer === undefined) return needsKey(manager, `add pool ${pool.name}`);
+  if (signer === undefined) return refuseMissingKey(manager, `add pool ${pool.name}`);
   const { context, client, log } = manager;
   const query = { pool: spec, writer: signer.member };
   const fetchPlan = () => callAgent(context.config.run, 'GET /v1/pools/addition', query);
   const plan = await fetchPlan();
   if (!plan.ok) return plan;
   if (!plan.value.isAsked) {
-    const pods = ignoresLive(context.command) ? ok([]) : await readPodAddresses(client);
+    const pods = ignoresLiveAddresses(context.command) ? ok([]) : await readPodAddresses(client);
     const unused = pods.ok ? await checkUnused(pods.value, [pool]) : pods;
     if (!unused.ok) return unused;
     for (const warning of [
@@ -260,32 +268,32 @@ async function add(
     const published = await publish(context.config, [signAddition(signer, plan.value.addition)]);
     if (!published.ok) return published;
   }
-  const last = await waitFor(fetchPlan, () => false, additionMs);
+  const last = await waitFor(fetchPlan, () => false, poolAdditionTimeoutMs);
   if (last.ok)
     return refuse('timeout', `Pool ${pool.name} is not added yet: it waits ${last.value.waits}.`);
   if (last.error.code === 'same') log.info({}, `added pool ${spec}`);
   return last;
 }
 
-async function widen(
+async function widenPool(
   manager: Manager,
   { pool }: PoolStep,
   signer: Signer | undefined,
 ): Promise<Result<unknown>> {
-  if (signer === undefined) return needsKey(manager, `grow pool ${pool.name}`);
+  if (signer === undefined) return refuseMissingKey(manager, `grow pool ${pool.name}`);
   const { context, client, log } = manager;
   const query = { pool: pool.name, prefix: pool.prefix, writer: signer.member };
   const plan = await callAgent(context.config.run, 'GET /v1/pools/growth', query);
   if (!plan.ok) return plan;
   if (!plan.value.isAsked) {
-    const added = newParts(plan.value);
-    const pods = ignoresLive(context.command) ? ok([]) : await readPodAddresses(client);
+    const added = addedPrefixPools(plan.value);
+    const pods = ignoresLiveAddresses(context.command) ? ok([]) : await readPodAddresses(client);
     const unused = pods.ok ? await checkUnused(pods.value, added) : pods;
     if (!unused.ok) return unused;
     for (const warning of [...(await hostWarnings(added)), ...plan.value.warnings])
       log.warn({}, warning);
   }
-  const grown = await grow(context.config, signer, plan.value, additionMs);
+  const grown = await growPool(context.config, signer, plan.value, poolAdditionTimeoutMs);
   if (grown.ok) log.info({}, `grew pool ${pool.name} to ${pool.prefix}`);
   return grown;
 }

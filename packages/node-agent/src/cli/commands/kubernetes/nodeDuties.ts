@@ -12,9 +12,9 @@ import {
   rosterSecretOf,
 } from '../../../integrations/nodeLifecycle/index.ts';
 import { shortId } from '../../../support/text.ts';
-import { inText, publish } from '../../authority.ts';
+import { encodeOrder, publish } from '../../authority.ts';
 import { mountedKeyFile } from '../../config/places.ts';
-import { orderFromSecret, signerIn } from './secrets.ts';
+import { orderFromSecret, signerFromSecret } from './secrets.ts';
 import type { Manager } from './setting.ts';
 
 /** Runs the duties until `stopped` resolves and this node's own drain is done. Code: `no-pod`. */
@@ -31,21 +31,21 @@ export async function runNodeDuties(
   stopped: Promise<unknown>,
   otherProblems: () => ReadonlyMap<string, NodeAlarm>,
 ): Promise<Result<void>> {
-  const end = new AbortController();
-  const opened = openKubernetes(context.io.env, { signal: end.signal });
+  const shutdown = new AbortController();
+  const opened = openKubernetes(context.io.env, { signal: shutdown.signal });
   if (!opened.ok) return opened;
   const [client, runDir] = [opened.value, context.config.run];
   const authority = async (): Promise<Result<Signer>> => {
-    const key = await signerIn(client, authoritySecret);
+    const key = await signerFromSecret(client, authoritySecret);
     if (!key.ok) return key;
     if (key.value !== undefined) return ok(key.value);
     return refuse('key-missing', `this removal needs the key in the Secret ${authoritySecret}`);
   };
-  const following = followNodes({
+  const nodeWatcher = followNodes({
     client,
     runDir,
     log,
-    signal: end.signal,
+    signal: shutdown.signal,
     rosterSecret: rosterSecretOf(joinSecret),
     nodeName,
     deletedMeansDestroyed,
@@ -63,7 +63,9 @@ export async function runNodeDuties(
     async signForce({ network, member: heir }, members) {
       const key = await authority();
       if (!key.ok) return key;
-      return ok(members.map((member) => inText(signGiveUp(network, key.value, { member, heir }))));
+      return ok(
+        members.map((member) => encodeOrder(signGiveUp(network, key.value, { member, heir }))),
+      );
     },
     async revoke(member) {
       const key = await authority();
@@ -74,8 +76,8 @@ export async function runNodeDuties(
       return publish(context.config, [signRevocation(key.value, plan.value.revocation)]);
     },
   });
-  const finished = stopped.then(following.finishOwnDrain).finally(() => end.abort());
-  await Promise.all([following.ended, finished]);
+  const finished = stopped.then(nodeWatcher.finishOwnDrain).finally(() => shutdown.abort());
+  await Promise.all([nodeWatcher.ended, finished]);
   return ok(undefined);
 }
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { isRenewalDue, namesMoved, namesOnlyLost } from './renewal.ts';
+import { allSponsorsUnreachable, hasMovedSponsor, isRenewalDue } from './renewal.ts';
 
 const dayMs = 86_400_000;
 const token = (...named: readonly string[]) => ({
@@ -38,8 +38,8 @@ test('a token is renewed only if a new one would name more reachable sponsors', 
 
 test('a token counts as stale only if every member that it names is unreachable', () => {
   const members = [{ ...operator('A'), connected: false }, operator('B')];
-  expect(namesOnlyLost(token('A'), members)).toBe(true);
-  expect(namesOnlyLost(token('A', 'B'), members)).toBe(false);
+  expect(allSponsorsUnreachable(token('A'), members)).toBe(true);
+  expect(allSponsorsUnreachable(token('A', 'B'), members)).toBe(false);
 });
 
 test('a token is outdated once a reachable sponsor has none of its addresses', () => {
@@ -47,8 +47,8 @@ test('a token is outdated once a reachable sponsor has none of its addresses', (
     ...operator('A'),
     dial: hosts.map((host) => `/ip4/${host}/tcp/4710`),
   });
-  expect(namesMoved(token('A'), [at('192.0.2.9')])).toBe(true);
-  expect(namesMoved(token('A'), [at('192.0.2.9', '192.0.2.1')])).toBe(false);
-  expect(namesMoved(token('A'), [{ ...at('192.0.2.9'), connected: false }])).toBe(false);
-  expect(namesMoved(token('B'), [at('192.0.2.9')])).toBe(false);
+  expect(hasMovedSponsor(token('A'), [at('192.0.2.9')])).toBe(true);
+  expect(hasMovedSponsor(token('A'), [at('192.0.2.9', '192.0.2.1')])).toBe(false);
+  expect(hasMovedSponsor(token('A'), [{ ...at('192.0.2.9'), connected: false }])).toBe(false);
+  expect(hasMovedSponsor(token('B'), [at('192.0.2.9')])).toBe(false);
 });

@@ -3,7 +3,7 @@ import { ok, type Result } from '@hedgerow/core';
 import { callAgent } from '../../../api/index.ts';
 import type { MemberReport } from '../../../contract/members.ts';
 import { waitFor } from '../../ask.ts';
-import { admission, publish } from '../../authority.ts';
+import { createAdmission, publish } from '../../authority.ts';
 import type { CommandContext } from '../types.ts';
 
 interface Token {
@@ -31,29 +31,31 @@ export function isRenewalDue(
   const sponsors = others.filter(
     ({ role, connected, isGone, name }) => role !== 'member' && connected && !isGone && name !== '',
   );
-  const named = sponsors.filter(({ member }) => dial.some((address) => address.endsWith(member)));
-  return named.length < Math.min(maxOtherSponsors, sponsors.length);
+  const tokenSponsors = sponsors.filter(({ member }) =>
+    dial.some((address) => address.endsWith(member)),
+  );
+  return tokenSponsors.length < Math.min(maxOtherSponsors, sponsors.length);
 }
 
 /** True if every sponsor in the token is unreachable, as when this node is the last one left. */
-export function namesOnlyLost(
+export function allSponsorsUnreachable(
   { dial }: Token,
   members: readonly Pick<MemberReport, 'member' | 'connected'>[],
 ): boolean {
-  const lost = members.filter(({ connected }) => !connected);
-  return dial.every((address) => lost.some(({ member }) => address.endsWith(member)));
+  const unreachable = members.filter(({ connected }) => !connected);
+  return dial.every((address) => unreachable.some(({ member }) => address.endsWith(member)));
 }
 
 /** True if the token has none of the current addresses of a reachable sponsor, as after that node has booted with others. */
-export function namesMoved(
+export function hasMovedSponsor(
   { dial }: Token,
   members: readonly Pick<MemberReport, 'member' | 'connected' | 'dial'>[],
 ): boolean {
   const hostOf = (address: string): string | undefined => address.split('/')[2];
   return members.some(({ member, connected, dial: current = [] }) => {
-    const named = dial.filter((address) => address.endsWith(member)).map(hostOf);
-    if (!connected || named.length === 0 || current.length === 0) return false;
-    return !current.some((address) => named.includes(hostOf(address)));
+    const tokenHosts = dial.filter((address) => address.endsWith(member)).map(hostOf);
+    if (!connected || tokenHosts.length === 0 || current.length === 0) return false;
+    return !current.some((address) => tokenHosts.includes(hostOf(address)));
   });
 }
 
@@ -81,8 +83,8 @@ export async function renewedToken(
       : await promoteAll(config, status.value.value.network, authorityKey);
   if (!promoted.ok) return promoted;
   const ttlSeconds = Math.floor(ttlMs / 1000);
-  const made = await callAgent(config.run, 'POST /v1/tokens', { ttlSeconds });
-  return made.ok ? ok(made.value.token) : made;
+  const created = await callAgent(config.run, 'POST /v1/tokens', { ttlSeconds });
+  return created.ok ? ok(created.value.token) : created;
 }
 
 /** Makes every plain member an operator. Codes: those of the key file and of the agent. */
@@ -93,14 +95,16 @@ export async function promoteAll(
 ): Promise<Result<unknown>> {
   const members = await callAgent(config.run, 'GET /v1/members');
   if (!members.ok) return members;
-  const plain = members.value.filter(({ role, isGone }) => role === 'member' && !isGone);
-  if (plain.length === 0) return ok(undefined);
+  const plainMembers = members.value.filter(({ role, isGone }) => role === 'member' && !isGone);
+  if (plainMembers.length === 0) return ok(undefined);
   const { loadAuthorityKey, signerOf } = await import('../../../identity/keys/index.ts');
   const key = loadAuthorityKey(authorityKey);
   if (!key.ok) return key;
   const signer = signerOf(key.value);
   const entries = await Promise.all(
-    plain.map(({ member }) => admission(signer, { network, member, role: 'operator' })),
+    plainMembers.map(({ member }) =>
+      createAdmission(signer, { network, member, role: 'operator' }),
+    ),
   );
   return publish(config, entries);
 }

@@ -25,11 +25,11 @@ import { orderFromSecret } from './secrets.ts';
 import { type Manager, tokenKey } from './setting.ts';
 
 /** No node can join with a token whose addresses begin with this. The addresses are not signed. */
-const withheld = 'withheld-after-restore:';
+const withheldPrefix = 'withheld-after-restore:';
 
 /** A token's addresses, whether or not they are withheld. */
-export function sponsorsIn(dial: readonly string[]): readonly string[] {
-  return dial.map((place) => place.replace(withheld, ''));
+export function sponsorAddresses(dial: readonly string[]): readonly string[] {
+  return dial.map((multiaddr) => multiaddr.replace(withheldPrefix, ''));
 }
 
 /**
@@ -42,7 +42,7 @@ export async function checkRestored(
 ): Promise<Result<boolean>> {
   const isRestored = await checkRosterIsForeign(manager, network);
   if (!isRestored.ok) return isRestored;
-  const written = await setWithheld(manager, isRestored.value);
+  const written = await setTokenWithheld(manager, isRestored.value);
   return written.ok ? isRestored : written;
 }
 
@@ -69,14 +69,14 @@ async function checkRosterIsForeign(
   const status = await callAgent(context.config.run, 'GET /v1/status');
   const adopted = adoptRoster(roster, nodes.value, status.ok ? status.value.member : undefined);
   if (adopted === undefined && roster.network === (network ?? roster.network)) {
-    if (status.ok) await dismissJoined(manager, roster, nodes.value, status.value.member);
+    if (status.ok) await evictJoinedNodes(manager, roster, nodes.value, status.value.member);
     return ok(true);
   }
   const written = await writeRoster(client, stored.value, adopted);
   return written.ok ? ok(false) : written;
 }
 
-async function setWithheld(
+async function setTokenWithheld(
   { client, joinSecret }: Manager,
   isWithheld: boolean,
 ): Promise<Result<void>> {
@@ -84,7 +84,9 @@ async function setWithheld(
   if (!secret.ok) return secret;
   const token = decodeToken(`${valueIn(secret.value, tokenKey) ?? ''}`);
   if (!token.ok) return ok(undefined);
-  const dial = sponsorsIn(token.value.dial).map((place) => (isWithheld ? withheld + place : place));
+  const dial = sponsorAddresses(token.value.dial).map((multiaddr) =>
+    isWithheld ? withheldPrefix + multiaddr : multiaddr,
+  );
   if (dial.join() === token.value.dial.join()) return ok(undefined);
   const text = tokenText({ ...token.value, dial });
   return text.ok ? writeValue(client, secret.value, tokenKey, text.value) : text;
@@ -94,7 +96,7 @@ async function setWithheld(
  * Makes the nodes leave that joined before the token was withheld. It does so only while a recorded member answers from
  * elsewhere. The next round repeats a refused order.
  */
-async function dismissJoined(
+async function evictJoinedNodes(
   { client, context, authoritySecret, log }: Manager,
   roster: Roster,
   nodes: Nodes,
@@ -102,12 +104,12 @@ async function dismissJoined(
 ): Promise<void> {
   const { run } = context.config;
   const members = await callAgent(run, 'GET /v1/members');
-  const answering = members.ok
+  const reachable = members.ok
     ? members.value.filter((each) => each.connected && !each.isGone)
     : [];
   const recorded = new Set(roster.bindings.map(({ member }) => member));
-  if (!answering.some(({ member }) => recorded.has(member))) return;
-  const joined = answering.filter(
+  if (!reachable.some(({ member }) => recorded.has(member))) return;
+  const joined = reachable.filter(
     (each) => each.member !== self && !recorded.has(each.member) && runsOn(nodes, each),
   );
   const sign = orderFromSecret(client, authoritySecret, run);
@@ -125,5 +127,5 @@ async function dismissJoined(
 
 /** The address must match too, because two Kubernetes clusters can have Nodes of one name. */
 function runsOn(nodes: Nodes, { name, dial = [] }: MemberReport): boolean {
-  return dial.some((place) => place.includes(`/${nodes.get(name)?.address}/tcp/`));
+  return dial.some((multiaddr) => multiaddr.includes(`/${nodes.get(name)?.address}/tcp/`));
 }

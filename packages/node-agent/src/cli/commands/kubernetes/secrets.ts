@@ -16,10 +16,16 @@ import {
   valueIn,
   writeValue,
 } from '../../../integrations/kubernetes/index.ts';
-import { orderBy } from '../../authority.ts';
+import { signOrderAs } from '../../authority.ts';
 import { recordedRoutes } from '../../config/index.ts';
 import type { CommandContext } from '../types.ts';
-import { appliedKey, offlineKey, routesKey, type Setting, tokenKey } from './setting.ts';
+import {
+  appliedPoolsAnnotation,
+  type KubernetesSettings,
+  offlineAnnotation,
+  routesKey,
+  tokenKey,
+} from './setting.ts';
 
 /** The data key in the Secret. It equals the file name that `hedgerow init` uses. */
 const fileName = 'authority.key';
@@ -27,7 +33,7 @@ const fileName = 'authority.key';
 /**
  * Runs `work` with the path of a temporary file that has the authority key, or with undefined if its Secret has none.
  */
-export async function withKey<T>(
+export async function withAuthorityKeyFile<T>(
   client: KubernetesClient,
   name: string,
   work: (path: string | undefined) => Promise<Result<T>>,
@@ -47,12 +53,12 @@ export async function withKey<T>(
 }
 
 /** Loads the authority key. Undefined if its Secret has none. */
-export async function signerIn(
+export async function signerFromSecret(
   client: KubernetesClient,
   name: string,
 ): Promise<Result<Signer | undefined>> {
   const { loadAuthorityKey, signerOf } = await import('../../../identity/keys/index.ts');
-  return withKey(client, name, async (path) => {
+  return withAuthorityKeyFile(client, name, async (path) => {
     if (path === undefined) return ok(undefined);
     const key = loadAuthorityKey(path);
     return key.ok ? ok(signerOf(key.value)) : key;
@@ -64,11 +70,11 @@ export function orderFromSecret(
   client: KubernetesClient,
   name: string,
   runDir: string,
-): (member: MemberId, what: 'forget' | 'leave') => ReturnType<typeof orderBy> {
-  return async (member, what) => {
-    const signer = await signerIn(client, name);
+): (member: MemberId, action: 'forget' | 'leave') => ReturnType<typeof signOrderAs> {
+  return async (member, action) => {
+    const signer = await signerFromSecret(client, name);
     if (!signer.ok) return signer;
-    return signer.value === undefined ? ok({}) : orderBy(signer.value, runDir, member, what);
+    return signer.value === undefined ? ok({}) : signOrderAs(signer.value, runDir, member, action);
   };
 }
 
@@ -89,21 +95,24 @@ export async function ensureKey(client: KubernetesClient, name: string): Promise
 export async function checkKeyOffline({
   client,
   authoritySecret,
-}: Setting): Promise<Result<undefined>> {
+}: KubernetesSettings): Promise<Result<undefined>> {
   const secret = await readSecret(client, authoritySecret);
   if (!secret.ok && secret.error.code !== 'not-found') return secret;
-  if (secret.ok && secret.value.metadata.annotations?.[offlineKey] === 'offline')
+  if (secret.ok && secret.value.metadata.annotations?.[offlineAnnotation] === 'offline')
     return ok(undefined);
   return refuse(
     'key-missing',
     `The Secret ${authoritySecret} has no authority key, so pools cannot change and new nodes may not become operators. ` +
       'Restore the key from your copy; see docs/how-to/kubernetes.md. If you keep it elsewhere on purpose, run: ' +
-      `kubectl --namespace ${client.namespace} annotate secret ${authoritySecret} ${offlineKey}=offline`,
+      `kubectl --namespace ${client.namespace} annotate secret ${authoritySecret} ${offlineAnnotation}=offline`,
   );
 }
 
 /** The refusal of an action that needs the authority key. */
-export function needsKey({ authoritySecret }: Setting, action: string): Result<never> {
+export function refuseMissingKey(
+  { authoritySecret }: KubernetesSettings,
+  action: string,
+): Result<never> {
   return refuse(
     'key-missing',
     `Cannot ${action} without the authority key. Put the key back into the Secret ${authoritySecret}; see docs/how-to/kubernetes.md.`,
@@ -122,23 +131,23 @@ const backupKey = 'hedgerow.dev/backup';
  * Secret, which has a token if the backup had one. Codes: those of the client; `conflict` means that a Secret changed
  * meanwhile.
  */
-export async function syncSecrets(setting: Setting): Promise<Result<Secret>> {
-  const { client, joinSecret, authoritySecret } = setting;
+export async function syncSecrets(settings: KubernetesSettings): Promise<Result<Secret>> {
+  const { client, joinSecret, authoritySecret } = settings;
   const join = await openSecret(client, joinSecret);
   if (!join.ok) return join;
   const backup = await openSecret(client, `${authoritySecret}-backup`);
   if (!backup.ok) {
     // Continue without the backup Secret if access to it is forbidden, as it is with the manifests of earlier releases.
     if (backup.error.code !== 'forbidden') return backup;
-    setting.warnOnce(
+    settings.warnOnce(
       `The authority key has no backup, so replacing its Secret would lose it. Apply the current manifests. ${backup.error.message}`,
     );
     return join;
   }
   const authority = await openSecret(client, authoritySecret);
   if (!authority.ok) return authority;
-  const token = reconcile(join.value, backup.value, tokenKey, appliedKey);
-  const key = reconcile(authority.value, backup.value, 'authority.key', offlineKey);
+  const token = reconcile(join.value, backup.value, tokenKey, appliedPoolsAnnotation);
+  const key = reconcile(authority.value, backup.value, 'authority.key', offlineAnnotation);
   const routes = { [routesKey]: join.value.data?.[routesKey] ?? backup.value.data?.[routesKey] };
   const saved = await updateSecret(client, backup.value, {
     data: { ...token.copy.data, ...key.copy.data, ...routes },
@@ -158,7 +167,7 @@ export async function syncSecrets(setting: Setting): Promise<Result<Secret>> {
  * Codes: those of the client.
  */
 export function storeToken(
-  { client }: Setting,
+  { client }: KubernetesSettings,
   { config, io }: CommandContext,
   secret: Secret,
   token: string,
@@ -170,28 +179,33 @@ export function storeToken(
 
 type Fields = Parameters<typeof updateSecret>[2];
 
-/** Computes what a Secret and its backup must each have under `dataKey` and in the annotation `noteKey`. */
+/** Computes what a Secret and its backup must each have under `dataKey` and in the annotation `annotationKey`. */
 function reconcile(
   live: Secret,
   backup: Secret,
   dataKey: string,
-  noteKey: string,
+  annotationKey: string,
 ): { readonly live: Fields; readonly copy: Fields } {
   const { annotations = {} } = live.metadata;
   const isReplaced = annotations[backupKey] === undefined;
   const saved = backup.data?.[dataKey];
-  const note =
-    annotations[noteKey] ?? (isReplaced ? backup.metadata.annotations?.[noteKey] : undefined);
-  const isOffline = noteKey === offlineKey && note === 'offline';
+  const annotation =
+    annotations[annotationKey] ??
+    (isReplaced ? backup.metadata.annotations?.[annotationKey] : undefined);
+  const isOffline = annotationKey === offlineAnnotation && annotation === 'offline';
   // Restore the authority key only if its Secret was replaced. An operator may empty the Secret first and annotate it
   // next, and the key must not return in between.
-  const mayRestore = dataKey === tokenKey || (isReplaced && annotations[noteKey] !== 'offline');
+  const mayRestore =
+    dataKey === tokenKey || (isReplaced && annotations[annotationKey] !== 'offline');
   const value = live.data?.[dataKey] || (mayRestore ? saved : undefined);
   const copy = value || (isOffline ? undefined : saved);
   const backupAnnotation =
-    (copy ?? note) === undefined ? {} : { [backupKey]: backup.metadata.name };
+    (copy ?? annotation) === undefined ? {} : { [backupKey]: backup.metadata.name };
   return {
-    live: { data: { [dataKey]: value }, annotations: { [noteKey]: note, ...backupAnnotation } },
-    copy: { data: { [dataKey]: copy }, annotations: { [noteKey]: note } },
+    live: {
+      data: { [dataKey]: value },
+      annotations: { [annotationKey]: annotation, ...backupAnnotation },
+    },
+    copy: { data: { [dataKey]: copy }, annotations: { [annotationKey]: annotation } },
   };
 }

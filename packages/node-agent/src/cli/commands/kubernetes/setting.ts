@@ -11,9 +11,9 @@ export const tokenKey = 'token';
 /** The key in the same Secret that has the route mode for `routes: installed`. */
 export const routesKey = 'routes';
 /** The annotation on the join Secret that has the last applied declaration of each pool, one per line. */
-export const appliedKey = 'hedgerow.dev/applied-pools';
+export const appliedPoolsAnnotation = 'hedgerow.dev/applied-pools';
 /** The annotation on the authority Secret whose value `offline` says that the key is kept elsewhere. */
-export const offlineKey = 'hedgerow.dev/key';
+export const offlineAnnotation = 'hedgerow.dev/key';
 
 interface Flags {
   readonly joinSecret: string;
@@ -22,7 +22,7 @@ interface Flags {
 }
 
 /** The parsed flags of a `hedgerow kubernetes` command, and its API client. */
-export interface Setting extends Flags {
+export interface KubernetesSettings extends Flags {
   readonly client: KubernetesClient;
   readonly ttlMs: number;
   /** Prints a warning, unless this process has printed it before. */
@@ -30,7 +30,7 @@ export interface Setting extends Flags {
 }
 
 /** The context that the tasks of `hedgerow kubernetes manage` share. */
-export interface Manager extends Setting {
+export interface Manager extends KubernetesSettings {
   readonly context: CommandContext;
   readonly log: Log;
   /** The Node that this pod runs on. The manifests of 0.4.0 and earlier do not set it. */
@@ -56,7 +56,10 @@ export function secretOptions(command: Command): void {
 }
 
 /** Parses the flags that name the Secrets, and opens the Kubernetes client. Codes: `usage`, `no-pod`. */
-export function settingOf({ command, io }: CommandContext): Result<Setting> {
+export function readKubernetesSettings({
+  command,
+  io,
+}: CommandContext): Result<KubernetesSettings> {
   const flags = command.opts<Flags>();
   const ttlMs = parseDuration(flags.ttl);
   if (ttlMs === undefined) {

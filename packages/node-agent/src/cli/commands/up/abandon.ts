@@ -8,13 +8,13 @@ import { contains, formatAddress, prefixOf } from '@hedgerow/core/address';
 import { forceCommand } from '../../../wording/removals.ts';
 import { defaultStateDir } from '../../config/places.ts';
 import type { Host, Member } from '../../system/host.ts';
-import { rangesIn, type UsedRange } from '../../system/ranges.ts';
+import { parseRanges, type UsedRange } from '../../system/ranges.ts';
 
 const poolsFile = join(defaultStateDir, 'abandoned-pools');
 
 /** Returns the pools that a new cluster on this host must not pick by default. */
 export function abandonedRanges(host: Host): readonly UsedRange[] {
-  return rangesIn(host.read(poolsFile), 'an earlier cluster');
+  return parseRanges(host.read(poolsFile), 'an earlier cluster');
 }
 
 /** Adds the pools of this host's cluster to `abandonedRanges`. */

@@ -4,7 +4,7 @@ import { defaultSocket } from '../../../integrations/docker/places.ts';
 import { version } from '../../../support/version.ts';
 import { type Host, hasService } from '../../system/host.ts';
 import type { Runtime } from '../../system/runtime.ts';
-import { removed } from './membership.ts';
+import { removedRefusal } from './membership.ts';
 import type { Step } from './runner.ts';
 
 /**
@@ -29,7 +29,7 @@ export function agentStep(isService: boolean, runtimes: readonly Runtime[], hasD
 async function startService(host: Host): Promise<Result<unknown>> {
   const started = await host.exec('systemctl', 'enable', '--now', 'hedgerow');
   if (!started.ok) return started;
-  return untilReady(host, ' See "journalctl -u hedgerow", then repeat "hedgerow up".');
+  return waitForReadyAgent(host, ' See "journalctl -u hedgerow", then repeat "hedgerow up".');
 }
 
 async function checkStarted(
@@ -39,7 +39,7 @@ async function checkStarted(
 ): Promise<Result<unknown>> {
   const hasAgent = await host.node.isRunning();
   const lacksDriver = needsDriver && !(await host.isListening(defaultSocket));
-  if (hasAgent && !lacksDriver) return untilReady(host);
+  if (hasAgent && !lacksDriver) return waitForReadyAgent(host);
   const commands = ['agent', ...(needsDriver ? ['docker'] : []), ...(hasDns ? ['dns'] : [])]
     .map((name) => `"hedgerow ${name}"`)
     .join(' and ');
@@ -49,13 +49,13 @@ async function checkStarted(
   );
 }
 
-async function untilReady(host: Host, advice = ''): Promise<Result<unknown>> {
-  const current = await checkVersion(host);
-  if (!current.ok) return current;
+async function waitForReadyAgent(host: Host, advice = ''): Promise<Result<unknown>> {
+  const versionCheck = await checkVersion(host);
+  if (!versionCheck.ok) return versionCheck;
   const ready = await host.node.waitUntilReady({ unlessStuck: true });
   // An agent that was still starting has not told its version yet.
   if (ready.ok) return checkVersion(host);
-  if (ready.error.code === 'forgotten') return removed;
+  if (ready.error.code === 'forgotten') return removedRefusal;
   // The alarm has the next command.
   if (ready.error.code === 'quarantined') return ready;
   return refuse(ready.error.code, `${ready.error.message}${advice}`);
@@ -63,13 +63,13 @@ async function untilReady(host: Host, advice = ''): Promise<Result<unknown>> {
 
 /** Refuses an agent of another version, because `up` could never read its report on the firewall rules. */
 async function checkVersion(host: Host): Promise<Result<void>> {
-  const running = await host.node.agentVersion();
-  if (running === undefined || running === version) return ok(undefined);
+  const agentVersion = await host.node.agentVersion();
+  if (agentVersion === undefined || agentVersion === version) return ok(undefined);
   const restart = hasService(host)
     ? 'Run "systemctl restart hedgerow"'
     : 'Restart "hedgerow agent"';
   return refuse(
     'install',
-    `This host's agent has version ${running}, and this command has ${version}. ${restart}, and repeat "hedgerow up". If they still differ, use the hedgerow program that the agent runs.`,
+    `This host's agent has version ${agentVersion}, and this command has ${version}. ${restart}, and repeat "hedgerow up". If they still differ, use the hedgerow program that the agent runs.`,
   );
 }

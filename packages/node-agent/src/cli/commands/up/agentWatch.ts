@@ -4,9 +4,9 @@ import type { OnWait } from '../../ask.ts';
 import { type Host, systemctl } from '../../system/host.ts';
 
 /** An ordinary start or restart takes less than this. */
-const quietMs = 10_000;
+const noticeDelayMs = 10_000;
 /** The interval between two questions to systemd. */
-const checkMs = 2_000;
+const checkIntervalMs = 2_000;
 /** One restart may follow a kill. This many during one wait show that the agent fails to start. */
 const maxRestarts = 2;
 
@@ -15,34 +15,36 @@ export function watchAgent(host: Host, nowMs = (): number => performance.now()):
   const beganMs = nowMs();
   let checkedMs = beganMs;
   let hasPrintedNotice = false;
-  let firstRestarts: number | undefined;
+  let initialRestartCount: number | undefined;
   return async ({ code, message }) => {
-    if (!hasPrintedNotice && nowMs() - beganMs >= quietMs) {
+    if (!hasPrintedNotice && nowMs() - beganMs >= noticeDelayMs) {
       host.notify(`waiting: ${code === 'agent-down' ? 'the agent does not answer yet' : message}`);
       hasPrintedNotice = true;
     }
-    if (code !== 'agent-down' || nowMs() - checkedMs < checkMs) return ok(undefined);
+    if (code !== 'agent-down' || nowMs() - checkedMs < checkIntervalMs) return ok(undefined);
     checkedMs = nowMs();
     const { isStopped, restarts } = await serviceState(host);
-    firstRestarts ??= restarts;
-    return isStopped || restarts - firstRestarts >= maxRestarts ? stopped(host) : ok(undefined);
+    initialRestartCount ??= restarts;
+    return isStopped || restarts - initialRestartCount >= maxRestarts
+      ? serviceStoppedRefusal(host)
+      : ok(undefined);
   };
 }
 
 async function serviceState(host: Host): Promise<{ isStopped: boolean; restarts: number }> {
-  const shown = await systemctl(host, 'show', '--property=ActiveState,NRestarts,Job', 'hedgerow');
-  const text = shown.ok ? String(shown.value) : '';
+  const output = await systemctl(host, 'show', '--property=ActiveState,NRestarts,Job', 'hedgerow');
+  const text = output.ok ? String(output.value) : '';
   return {
     isStopped: /^ActiveState=(failed|inactive)$/m.test(text) && !/^Job=\d/m.test(text),
     restarts: Number(/^NRestarts=(\d+)$/m.exec(text)?.[1] ?? 0),
   };
 }
 
-async function stopped(host: Host): Promise<Result<never>> {
+async function serviceStoppedRefusal(host: Host): Promise<Result<never>> {
   const log = await host.exec(
     'journalctl',
     ...['--boot', '--quiet', '--lines=1', '--output=cat', '_SYSTEMD_UNIT=hedgerow.service'],
   );
-  const last = log.ok && log.value !== '' ? ` Its last message was: ${log.value}` : '';
-  return refuse('agent-down', `The service hedgerow has stopped.${last}`);
+  const lastMessage = log.ok && log.value !== '' ? ` Its last message was: ${log.value}` : '';
+  return refuse('agent-down', `The service hedgerow has stopped.${lastMessage}`);
 }

@@ -7,11 +7,11 @@ import { recordRuntimes } from '../../system/runtimeRecord.ts';
 import { durableOption } from '../departures.ts';
 import type { CommandContext } from '../types.ts';
 import { reclaimCommand } from './abandon.ts';
-import { archiveOf, planDown } from './downPlan.ts';
+import { archivePath, planDown } from './downPlan.ts';
 import { checkEncryption } from './encryption.ts';
 import { gatherDownFacts, gatherUpFacts } from './facts.ts';
 import { realHost } from './realHost.ts';
-import { explainFailure, report } from './report.ts';
+import { explainFailure, printUpReport } from './report.ts';
 import { readCommonFlags, readUpRequest } from './request.ts';
 import { runPlan } from './runner.ts';
 import { planUp } from './upPlan.ts';
@@ -38,7 +38,7 @@ export async function bringUp(context: CommandContext): Promise<Result<unknown>>
   await syncSettings(host);
   const recorded = recordRuntimes(host, facts.value.runtimes, skip);
   if (!recorded.ok) return recorded;
-  return report(context, facts.value, request.value);
+  return printUpReport(context, facts.value, request.value);
 }
 
 /** Runs `hedgerow down`. A script must pass --yes. */
@@ -64,7 +64,7 @@ export async function takeDown(context: CommandContext): Promise<Result<unknown>
   await syncSettings(host);
   const { member, peerCount } = facts.value;
   const lines = ['This host is down. IP forwarding stays on until the next boot.'];
-  const key = member && authorityKeyPath(archiveOf(member));
+  const key = member && authorityKeyPath(archivePath(member));
   if (key && host.exists(key)) lines.push(`The cluster's authority key is now ${key}.`);
   const isAbandoned = force && member && !member.end && peerCount !== 0;
   const forget = isAbandoned ? reclaimCommand(member, peerCount) : undefined;

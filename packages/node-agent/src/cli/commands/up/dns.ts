@@ -1,7 +1,7 @@
 /** Decides whether `up` turns on DNS names for containers, and starts or stops the service that runs dnsmasq. */
 import { ok, type Result } from '@hedgerow/core';
 import { dnsDomain } from '@hedgerow/core/internal/podNames';
-import { truthOf } from '../../config/values.ts';
+import { parseBoolean } from '../../config/values.ts';
 import { type Host, systemctl } from '../../system/host.ts';
 import type { Plan, Step } from './runner.ts';
 import type { Settings, SettingsFacts } from './settings.ts';
@@ -36,15 +36,20 @@ const stopStep: Step = { title: 'Stop the service hedgerow-dns', run: stopDns };
  * agent manages.
  */
 export function planDns(settings: Settings, facts: DnsFacts): DnsPlan {
-  const { users, isNewHost } = facts.settings;
-  const { dns, forwarding } = { ...settings, ...users };
+  const { userOptions, isNewHost } = facts.settings;
+  const { dns, forwarding } = { ...settings, ...userOptions };
   const isWanted =
-    dns === undefined ? isNewHost && truthOf(String(forwarding)) : truthOf(String(dns));
-  const off = { isOn: false, settings, notices: [], steps: facts.isDnsEnabled ? [stopStep] : [] };
-  if (!isWanted) return off;
+    dns === undefined ? isNewHost && parseBoolean(String(forwarding)) : parseBoolean(String(dns));
+  const disabledPlan = {
+    isOn: false,
+    settings,
+    notices: [],
+    steps: facts.isDnsEnabled ? [stopStep] : [],
+  };
+  if (!isWanted) return disabledPlan;
   if (facts.dnsObstacle !== undefined)
     return {
-      ...off,
+      ...disabledPlan,
       settings: 'dns' in settings ? { ...settings, dns: 'off' } : settings,
       notices: [
         `note: container names are off, because ${facts.dnsObstacle}. Then run "hedgerow up --dns on"`,

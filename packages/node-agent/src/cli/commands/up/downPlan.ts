@@ -4,9 +4,9 @@ import { ok, type Result, refuse } from '@hedgerow/core';
 import { defaultRunDir } from '@hedgerow/core/claims';
 import { listed, plural } from '../../../support/text.ts';
 import { defaultStateDir } from '../../config/places.ts';
-import { isNeeded } from '../../system/cni.ts';
+import { isPluginNeeded } from '../../system/cni.ts';
 import { type Host, hasService, type Member, systemctl } from '../../system/host.ts';
-import { removeOwn } from '../../system/ownFiles.ts';
+import { removeOwnFiles } from '../../system/ownFiles.ts';
 import { networkName } from '../../system/runtime.ts';
 import { recordPools } from './abandon.ts';
 import { stopDns } from './dns.ts';
@@ -21,13 +21,13 @@ import { warnOfSavedRules } from './savedRules.ts';
  * Returns the path of a file which records that this is the cluster's last member. Only a running agent knows that. A
  * second run of `down` needs the file on a host without systemd, where the user stops the agent between the two runs.
  */
-function lastMarker({ member }: Member): string {
+function lastMemberMarkerPath({ member }: Member): string {
   // The marker lies outside the run directory, which is removed before the state is archived.
   return `${defaultRunDir}-last-node-${member.slice(-8)}`;
 }
 
 /** Returns the directory to which `down` moves the member's state and keys. */
-export function archiveOf({ member }: Member): string {
+export function archivePath({ member }: Member): string {
   return join(defaultStateDir, `down-${member.slice(-8)}`);
 }
 
@@ -36,8 +36,8 @@ export function archiveOf({ member }: Member): string {
  */
 export function planDown(request: DownRequest, facts: DownFacts): Result<Plan> {
   const { member, runtimes, ownPaths, cni } = facts;
-  const idle = checkIdle(facts.containers);
-  if (!idle.ok) return idle;
+  const containerCheck = checkNoContainers(facts.containers);
+  if (!containerCheck.ok) return containerCheck;
   const detached = checkDetached(facts);
   if (!detached.ok) return detached;
   const confirmed = checkDurable(request, facts);
@@ -56,13 +56,14 @@ export function planDown(request: DownRequest, facts: DownFacts): Result<Plan> {
       remove ? { title: `Remove the ${name} network ${networkName}`, run: remove } : [],
     );
   if (member && !member.end) {
-    if (!request.force && facts.canLeave === undefined) steps.unshift(checkStep(request, member));
+    if (!request.force && facts.canLeave === undefined)
+      steps.unshift(leaveCheckStep(request, member));
     steps.push(request.force ? abandonStep : leaveStep(request, member, facts));
   }
   if (member) steps.push(retireStep(member));
-  if (facts.hasLostState) steps.push(leftoversStep);
+  if (facts.hasLostState) steps.push(cleanupStep);
   if (ownPaths.length > 0) {
-    steps.push(filesStep(ownPaths.filter((path) => !isNeeded(cni, path))));
+    steps.push(removeFilesStep(ownPaths.filter((path) => !isPluginNeeded(cni, path))));
     for (const { path, why } of cni.unreadable)
       notices.push(
         `warning: the CNI plugins stay, because ${path} may need them and cannot be checked: ${why}`,
@@ -71,7 +72,7 @@ export function planDown(request: DownRequest, facts: DownFacts): Result<Plan> {
   return ok({ notices, steps });
 }
 
-function checkIdle(names: readonly string[]): Result<void> {
+function checkNoContainers(names: readonly string[]): Result<void> {
   if (names.length === 0) return ok(undefined);
   return refuse(
     'in-use',
@@ -95,7 +96,7 @@ function checkDetached({ attached }: DownFacts): Result<void> {
 
 /**
  * Refuses `down`, before any network is removed, if it would release durable allocations without confirmation.
- * If the agent does not answer now, `checkStep` makes this check later.
+ * If the agent does not answer now, `leaveCheckStep` makes this check later.
  */
 function checkDurable(
   { releaseDurable, force }: DownRequest,
@@ -142,17 +143,17 @@ function leaveStep(
  * True if an earlier `down` found this member to be the last, and its agent has stopped since. That happens only
  * without systemd, where the user stops the agent.
  */
-async function hasEnded(host: Host, member: Member): Promise<boolean> {
-  return host.exists(lastMarker(member)) && !(await host.node.isRunning());
+async function hasClusterEnded(host: Host, member: Member): Promise<boolean> {
+  return host.exists(lastMemberMarkerPath(member)) && !(await host.node.isRunning());
 }
 
 /** Makes the checks that the plan could not make, because the agent was stopped. */
-function checkStep(request: DownRequest, member: Member): Step {
+function leaveCheckStep(request: DownRequest, member: Member): Step {
   return {
     title: 'Check that this host can leave',
     explanation: ', which needs its agent to run',
     async run(host) {
-      if (await hasEnded(host, member)) return ok(undefined);
+      if (await hasClusterEnded(host, member)) return ok(undefined);
       const started = await systemctl(host, 'start', 'hedgerow');
       if (started.ok && hasService(host)) await host.node.waitUntilRunning();
       if (!(await host.node.isRunning()))
@@ -160,8 +161,8 @@ function checkStep(request: DownRequest, member: Member): Step {
           'agent-down',
           'This host cannot leave, because its agent does not run. Nothing was changed. Start the agent, or clean up this host alone with "hedgerow down --force".',
         );
-      const able = await host.node.checkLeave();
-      if (!able.ok) return able;
+      const leaveCheck = await host.node.checkLeave();
+      if (!leaveCheck.ok) return leaveCheck;
       return checkDurable(request, {
         member,
         durableCount: await host.node.durableCount(),
@@ -183,7 +184,7 @@ async function leave(
   { releaseDurable }: DownRequest,
 ): Promise<Result<unknown>> {
   const { node } = host;
-  if (await hasEnded(host, member)) return ok(undefined);
+  if (await hasClusterEnded(host, member)) return ok(undefined);
   // Read the membership again, because an agent that started after the plan may have learned that its node was removed.
   const current = await node.lastMember();
   if (current.ok && current.value?.end) return ok(undefined);
@@ -195,18 +196,18 @@ async function leave(
   if (!ready.ok) return ready;
   const second = await node.leave(request);
   if (!isAlone(second)) return second;
-  return hasService(host) ? ok(undefined) : host.write(lastMarker(member), '');
+  return hasService(host) ? ok(undefined) : host.write(lastMemberMarkerPath(member), '');
 }
 
 function isAlone(left: Result<unknown>): boolean {
   return !left.ok && left.error.code === 'alone';
 }
 
-const unknownCluster =
+const unknownClusterWarning =
   'warning: the cluster id was lost with the database, so a tunnel and its rules may stay until the next boot. If firewalld has a policy or a zone whose name begins with "hedgerow", delete it.';
 
 function retireStep(member: Member): Step {
-  const archive = archiveOf(member);
+  const archive = archivePath(member);
   return {
     title: 'Stop the agent',
     detail: ` and hedgerow-dns if it runs, remove the routes and firewall rules, and move the state and keys to ${archive}`,
@@ -216,43 +217,44 @@ function retireStep(member: Member): Step {
       if (await host.node.isRunning())
         return refuse('agent-runs', 'Stop "hedgerow agent", and repeat "hedgerow down" to finish.');
       // Check for containers again, because one may have started since the plan was made.
-      const idle = checkIdle(await host.node.containers());
-      if (!idle.ok) return idle;
-      const silenced = await stopDns(host);
-      if (!silenced.ok) return silenced;
-      if (member.network === '') host.notify(unknownCluster);
+      const containerCheck = checkNoContainers(await host.node.containers());
+      if (!containerCheck.ok) return containerCheck;
+      const dnsStopped = await stopDns(host);
+      if (!dnsStopped.ok) return dnsStopped;
+      if (member.network === '') host.notify(unknownClusterWarning);
       else await host.node.removeRouting(member.network);
       removeFirewalldLeftovers(host, member.network);
       warnOfSavedRules(host, member.network);
       // Check for containers once more: the plugin allocates without an agent while the run directory has open blocks.
-      const stillIdle = checkIdle(await host.node.containers());
-      if (!stillIdle.ok) return stillIdle;
+      const containerRecheck = checkNoContainers(await host.node.containers());
+      if (!containerRecheck.ok) return containerRecheck;
       const archived = host.node.archive(archive);
-      if (archived.ok && host.exists(lastMarker(member))) host.remove(lastMarker(member));
+      if (archived.ok && host.exists(lastMemberMarkerPath(member)))
+        host.remove(lastMemberMarkerPath(member));
       return archived;
     },
   };
 }
 
 /** Takes the place of `retireStep` on a host that has lost its state. */
-const leftoversStep: Step = {
+const cleanupStep: Step = {
   title: 'Clean up after the former member',
   detail: ', whose state is missing. Unless it has left, the other hosts must forget it',
   async run(host) {
-    const silenced = await stopDns(host);
-    if (!silenced.ok) return silenced;
+    const dnsStopped = await stopDns(host);
+    if (!dnsStopped.ok) return dnsStopped;
     const cluster = host.node.lastCluster();
     if (cluster === undefined) return ok(undefined);
     await host.node.removeRouting(cluster);
     removeFirewalldLeftovers(host, cluster);
     warnOfSavedRules(host, cluster);
-    const idle = checkIdle(await host.node.containers());
-    if (idle.ok) host.node.removeRunDirectory();
-    return idle;
+    const containerCheck = checkNoContainers(await host.node.containers());
+    if (containerCheck.ok) host.node.removeRunDirectory();
+    return containerCheck;
   },
 };
 
-function filesStep(paths: readonly string[]): Step {
+function removeFilesStep(paths: readonly string[]): Step {
   return {
     title: 'Remove the files of "up"',
     detail: ', unless you edited them',
@@ -260,7 +262,7 @@ function filesStep(paths: readonly string[]): Step {
     async run(host) {
       const stopped = await removeScriptRules(host);
       if (!stopped.ok) return stopped;
-      removeOwn(host, paths);
+      removeOwnFiles(host, paths);
       return systemctl(host, 'daemon-reload');
     },
   };

@@ -1,14 +1,14 @@
 /** What `up` does for the encrypted tunnel: it names the option, checks that it can work, and adopts it from other hosts. */
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { modeOfUp, routeModeOf } from '../../../host/network/index.ts';
-import { variableOf } from '../../config/index.ts';
+import { envVariableName } from '../../config/index.ts';
 import type { Host } from '../../system/host.ts';
 import { wireguardObstacle } from '../../system/wireguard.ts';
 import type { UpFacts } from './facts.ts';
-import { memberOutcome } from './membership.ts';
+import { stillMemberText } from './membership.ts';
 import type { UpRequest } from './request.ts';
 import type { Step } from './runner.ts';
-import { type Settings, settingsOf, storeSettings } from './settings.ts';
+import { mergeSettings, type Settings, storeSettings } from './settings.ts';
 
 function encrypts(settings: Settings): boolean {
   return routeModeOf({ routes: String(settings['routes']).toLowerCase() }).encrypts;
@@ -16,9 +16,10 @@ function encrypts(settings: Settings): boolean {
 
 /** True if the host gets the default tunnel, and neither this command nor a file of the user asks for it. */
 function hasDefaultMode({ flags, env }: UpRequest, { settings }: UpFacts): boolean {
-  const { users, earlier, isEdited } = settings;
-  if (flags['routes'] || env[variableOf('routes')] || 'routes' in users || isEdited) return false;
-  return (earlier['routes'] ?? modeOfUp.name) === modeOfUp.name;
+  const { userOptions, upOptions, isEdited } = settings;
+  if (flags['routes'] || env[envVariableName('routes')] || 'routes' in userOptions || isEdited)
+    return false;
+  return (upOptions['routes'] ?? modeOfUp.name) === modeOfUp.name;
 }
 
 /** Tells the user about encryption before a new cluster is created without it. */
@@ -36,13 +37,14 @@ export async function checkEncryption(
   request: UpRequest,
   { settings: facts, membership }: UpFacts,
 ): Promise<Result<void>> {
-  const settings = settingsOf(request, facts);
+  const settings = mergeSettings(request, facts);
   if (!settings.ok) return settings;
-  if (!encrypts({ ...settings.value, ...facts.users })) return ok(undefined);
+  if (!encrypts({ ...settings.value, ...facts.userOptions })) return ok(undefined);
   const obstacle = await wireguardObstacle(host);
   if (obstacle !== undefined) return refuse('install', `${obstacle} Nothing was changed.`);
-  const isSwitch = membership.hasRun && !encrypts({ ...facts.earlier, ...facts.users });
-  if (!isSwitch || (await host.node.mustEncrypt())) return ok(undefined);
+  const isModeChange =
+    membership.hasAgentRun && !encrypts({ ...facts.upOptions, ...facts.userOptions });
+  if (!isModeChange || (await host.node.mustEncrypt())) return ok(undefined);
   return host.node.checkMembersCanEncrypt();
 }
 
@@ -50,7 +52,7 @@ export async function checkEncryption(
  * Extends the step that starts the agent: if other members encrypt, this host does too. Only the running agent knows
  * that. Until then it sends them no container traffic.
  */
-export function adoptingEncryption(
+export function withEncryptionAdoption(
   start: Step,
   settings: Settings,
   request: UpRequest,
@@ -66,7 +68,7 @@ export function adoptingEncryption(
         'note: other hosts encrypt their traffic, so this host uses --routes wireguard too',
       );
       const obstacle = await wireguardObstacle(host);
-      if (obstacle !== undefined) return refuse('install', `${obstacle} ${memberOutcome}`);
+      if (obstacle !== undefined) return refuse('install', `${obstacle} ${stillMemberText}`);
       const stored = await storeSettings(host, { ...settings, routes: 'wireguard' });
       if (!stored.ok) return stored;
       return start.run(host);

@@ -15,7 +15,7 @@ import { gatherMembership, type MembershipFacts } from './membership.ts';
 import { gatherSettings, type SettingsFacts } from './settings.ts';
 
 /** Replaces the refusal of `join`, which advises that command. */
-const revoked: Result<never> = refuse(
+const revokedRefusal: Result<never> = refuse(
   'revoked',
   'An authority revoked this host. To admit it again, remove its containers, run "hedgerow down", and then "hedgerow up TOKEN" with a new token. Nothing was changed.',
 );
@@ -37,7 +37,7 @@ export interface UpFacts extends NetworkFacts, DnsFacts {
 }
 
 /** The containers that one runtime has on the network of `up`. */
-interface Attached {
+interface AttachedContainers {
   readonly program: string;
   readonly names: readonly string[];
 }
@@ -48,7 +48,7 @@ export interface DownFacts extends NetworkFacts {
   readonly hasLostState: boolean;
   readonly containers: readonly string[];
   /** The containers, running or not, on each network that `down` would remove. */
-  readonly attached: readonly Attached[];
+  readonly attached: readonly AttachedContainers[];
   readonly durableCount: number;
   readonly keepsDurable: boolean;
   readonly peerCount: number | undefined;
@@ -64,8 +64,8 @@ export async function gatherUpFacts(host: Host, skip: readonly string[]): Promis
   const settings = gatherSettings(host);
   if (!settings.ok) return settings;
   const membership = await gatherMembership(host, networks.runtimes);
-  if (!membership.ok) return membership.error.code === 'revoked' ? revoked : membership;
-  const needsRanges = !membership.value.hasRun && missingPrograms.length === 0;
+  if (!membership.ok) return membership.error.code === 'revoked' ? revokedRefusal : membership;
+  const needsRanges = !membership.value.hasAgentRun && missingPrograms.length === 0;
   const ranges = needsRanges ? await hostRanges(host) : ok([]);
   if (!ranges.ok) return ranges;
   return ok({
@@ -124,8 +124,8 @@ async function memberToRemove({ node }: Host, force: boolean): Promise<Result<Me
 async function attachedContainers(
   host: Host,
   runtimes: readonly Runtime[],
-): Promise<Result<readonly Attached[]>> {
-  const attached: Attached[] = [];
+): Promise<Result<readonly AttachedContainers[]>> {
+  const attached: AttachedContainers[] = [];
   for (const { id: program } of runtimes.filter(({ remove }) => remove)) {
     const listed = await host.exec(
       program,

@@ -6,9 +6,9 @@ import { basename } from 'node:path';
 import { ok, type Result } from '@hedgerow/core';
 import { scriptFile } from '../../../host/network/index.ts';
 import { upDoneFile } from '../../config/places.ts';
-import { truthOf } from '../../config/values.ts';
+import { parseBoolean } from '../../config/values.ts';
 import { type Host, systemctl } from '../../system/host.ts';
-import { isUsers, ownPaths, writeOwn } from '../../system/ownFiles.ts';
+import { isUserFile, ownPaths, writeOwnFiles } from '../../system/ownFiles.ts';
 import type { Step } from './runner.ts';
 import type { SettingsFacts } from './settings.ts';
 
@@ -25,30 +25,30 @@ export function forwardingStep(option: unknown, { script }: SettingsFacts): Step
       title: `Run ${scriptFile}`,
       detail: ', which stays in charge of the firewall because you edited it',
       async run(host) {
-        const ran = await host.exec('sh', scriptFile);
-        return ran.ok ? markDone(host) : ran;
+        const result = await host.exec('sh', scriptFile);
+        return result.ok ? markDone(host) : result;
       },
     };
   }
   // Keep the firewall script of release 0.2.0 if the option `forwarding` is unset. The agent then manages forwarding
   // only because that script exists.
-  const isRetiring = option !== undefined && script === 'unedited';
+  const removesScript = option !== undefined && script === 'unedited';
   const { title, rules } = describeForwarding(option);
   return {
     title,
-    detail: `${rules}${isRetiring ? `. Remove ${scriptFile} and its unit` : ''}`,
+    detail: `${rules}${removesScript ? `. Remove ${scriptFile} and its unit` : ''}`,
     async run(host) {
       const written = await host.node.waitForForwarding();
       if (!written.ok) return written;
       const marked = markDone(host);
       if (!marked.ok) return marked;
-      return isRetiring ? retireScript(host) : marked;
+      return removesScript ? retireScript(host) : marked;
     },
   };
 }
 
 function describeForwarding(option: unknown): { readonly title: string; readonly rules: string } {
-  if (truthOf(String(option)) === false)
+  if (parseBoolean(String(option)) === false)
     return { title: 'Leave forwarding and the firewall to you', rules: '' };
   if (option === 'accept')
     return {
@@ -62,7 +62,7 @@ function describeForwarding(option: unknown): { readonly title: string; readonly
 }
 
 function markDone(host: Host): Result<void> {
-  return writeOwn(host, { [upDoneFile]: '"hedgerow up" has finished on this host.\n' });
+  return writeOwnFiles(host, { [upDoneFile]: '"hedgerow up" has finished on this host.\n' });
 }
 
 /**
@@ -71,7 +71,7 @@ function markDone(host: Host): Result<void> {
  */
 async function retireScript(host: Host): Promise<Result<unknown>> {
   const unitFiles = ownPaths(host).filter((path) => basename(path) === scriptUnit);
-  if (unitFiles.some((path) => isUsers(host, path))) {
+  if (unitFiles.some((path) => isUserFile(host, path))) {
     host.notify(`warning: kept ${scriptFile}, because you edited ${scriptUnit}, which runs it`);
     return ok(undefined);
   }

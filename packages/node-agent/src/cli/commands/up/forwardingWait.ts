@@ -43,15 +43,15 @@ export async function waitForForwarding(
 async function checkForwarding(
   runDir: string,
   kernel: KernelAccess,
-  waited: string,
+  waitText: string,
 ): Promise<Result<void>> {
-  const ifBusy = 'If this host is busy, repeat "hedgerow up" with a longer --timeout.';
+  const busyHostAdvice = 'If this host is busy, repeat "hedgerow up" with a longer --timeout.';
   // The agent publishes its desired state only after its first attempt to write all of it.
   const published = publishedState(runDir);
   if (published === undefined)
     return refuse(
       'install',
-      `The agent has not reported its firewall rules within ${waited}. ${ifBusy} If the agent runs with earlier options or another version, restart it first.`,
+      `The agent has not reported its firewall rules within ${waitText}. ${busyHostAdvice} If the agent runs with earlier options or another version, restart it first.`,
     );
   if (published.state.firewall === undefined)
     return refuse(
@@ -65,7 +65,7 @@ async function checkForwarding(
   if (failure === undefined)
     return refuse(
       'install',
-      `The agent has not written the ${missing.part} within ${waited}. "hedgerow doctor" shows what is missing. ${ifBusy}`,
+      `The agent has not written the ${missing.part} within ${waitText}. "hedgerow doctor" shows what is missing. ${busyHostAdvice}`,
     );
   return refuse(
     'install',

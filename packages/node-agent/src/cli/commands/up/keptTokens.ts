@@ -15,7 +15,7 @@ import type { TokenTerms } from './nextHost.ts';
 /** A token with less time left is not printed again: 12 hours, half of its lifetime. */
 const minLifetimeMs = 12 * 3_600_000;
 
-interface OpenToken extends ReadToken {
+interface UsableToken extends ReadToken {
   /** How many more hosts may join with it. Undefined if it has no use limit. */
   readonly usesLeft: number | undefined;
 }
@@ -27,25 +27,32 @@ export async function reuseOrCreateToken(
 ): Promise<Result<string>> {
   const reports = await callAgent(run, 'GET /v1/tokens');
   if (!reports.ok) return reports;
-  const open = readOpenTokens(state, reports.value);
-  const reusable = open.find((token) => fits(token, terms, Date.now()));
-  const made = await callAgent(run, 'POST /v1/tokens', reusable ? reprintRequest(reusable) : terms);
-  if (!made.ok) return made;
-  if (!reusable) keep(state, [...open.map(encodeToken), made.value.token]);
-  return ok(made.value.token);
+  const open = readUsableTokens(state, reports.value);
+  const reusable = open.find((token) => isReusable(token, terms, Date.now()));
+  const created = await callAgent(
+    run,
+    'POST /v1/tokens',
+    reusable ? reprintRequest(reusable) : terms,
+  );
+  if (!created.ok) return created;
+  if (!reusable) saveTokens(state, [...open.map(encodeToken), created.value.token]);
+  return ok(created.value.token);
 }
 
 /** Removes the kept tokens from the state directory. */
 export function removeSavedTokens(stateDir: string): void {
-  removeDurably(pathIn(stateDir));
+  removeDurably(savedTokensPath(stateDir));
 }
 
-function pathIn(stateDir: string): string {
+function savedTokensPath(stateDir: string): string {
   return join(stateDir, 'up.tokens');
 }
 
-function readOpenTokens(stateDir: string, reports: readonly TokenReport[]): readonly OpenToken[] {
-  const lines = textOrEmpty(pathIn(stateDir)).split('\n');
+function readUsableTokens(
+  stateDir: string,
+  reports: readonly TokenReport[],
+): readonly UsableToken[] {
+  const lines = textOrEmpty(savedTokensPath(stateDir)).split('\n');
   return lines.flatMap((line) => {
     const token = decodeToken(line);
     if (!token.ok) return [];
@@ -56,7 +63,11 @@ function readOpenTokens(stateDir: string, reports: readonly TokenReport[]): read
   });
 }
 
-function fits({ invitation, usesLeft }: OpenToken, terms: TokenTerms, nowMs: number): boolean {
+function isReusable(
+  { invitation, usesLeft }: UsableToken,
+  terms: TokenTerms,
+  nowMs: number,
+): boolean {
   const { role, madeAtMs, expiresAtMs } = invitation;
   const isFresh = madeAtMs <= nowMs && nowMs + minLifetimeMs <= expiresAtMs;
   return isFresh && role === terms.role && usesLeft === terms.uses;
@@ -68,9 +79,9 @@ function reprintRequest({ signed, bearer }: ReadToken): TokenRequest {
   return { prepared: { signed: base64(signed), ...(bearer && { bearer: base64(bearer) }) } };
 }
 
-function keep(stateDir: string, tokens: readonly string[]): void {
+function saveTokens(stateDir: string, tokens: readonly string[]): void {
   try {
-    writeDurably(pathIn(stateDir), `${tokens.join('\n')}\n`, 0o600);
+    writeDurably(savedTokensPath(stateDir), `${tokens.join('\n')}\n`, 0o600);
   } catch {
     // A full disk must not fail `up`. The token works, and the next `up` creates another.
   }

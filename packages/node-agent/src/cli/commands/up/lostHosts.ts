@@ -5,19 +5,19 @@ import { outageActions } from '../../../wording/outageSteps.ts';
 import { commandOf, namesakeNotes } from '../../../wording/removals.ts';
 import type { Diagnosis } from '../../doctor/diagnose.ts';
 import type { Diagnosed } from '../../doctor/findings.ts';
-import { keyLost, keyNeeded, storedKeyPath } from '../../forgetAdvice.ts';
-import { removalsOf } from '../../outageSteps.ts';
+import { keyLostAdvice, keyNeededAdvice, storedKeyPath } from '../../forgetAdvice.ts';
+import { fetchRemovalSteps } from '../../outageSteps.ts';
 import type { Roster } from '../../roster.ts';
-import type { Caller } from '../types.ts';
+import type { CallerContext } from '../types.ts';
 
 /** Returns the `forget` commands, and the lines that present them. Both are empty if all hosts answer. */
-export async function lostHosts(
-  caller: Caller,
+export async function lostHostAdvice(
+  caller: CallerContext,
   roster: Roster,
 ): Promise<{ readonly commands: readonly string[]; readonly lines: readonly string[] }> {
   const { unreachable } = roster;
   const isKeyStored = (await storedKeyPath(caller)) !== undefined;
-  const steps = await removalsOf(caller.config.run, roster);
+  const steps = await fetchRemovalSteps(caller.config.run, roster);
   const commands = steps.map((step) => commandOf(step, isKeyStored));
   if (commands.length === 0) return { commands, lines: [] };
   const place = steps[0]?.runOn === undefined ? 'here' : `on ${steps[0].runOn}`;
@@ -25,14 +25,14 @@ export async function lostHosts(
   const lines = [
     `\nNo answer from ${listed(unreachable.map(nameOrId))}. A host that will return needs no command. If it is on, run "hedgerow doctor".`,
     ...namesakeNotes(roster),
-    ...(isForced && !isKeyStored ? [keyNeeded, keyLost()] : []),
+    ...(isForced && !isKeyStored ? [keyNeededAdvice, keyLostAdvice()] : []),
     `To replace a dead host, make sure that it stays off, or its addresses can be duplicated. Then run ${place}:`,
     ...commands.map((command) => `  ${command}`),
   ];
   return { commands, lines };
 }
 
-/** Removes the warnings and recovery steps that the lines of `lostHosts` would repeat. Problems always stay. */
+/** Removes the warnings and recovery steps that the lines of `lostHostAdvice` would repeat. Problems always stay. */
 export function withoutLostHosts({ problems, findings: all, recovery }: Diagnosis): Diagnosis {
   const findings = all.filter((each) => each.level !== 'warning' || !isAboutLostHost(each));
   const warnings = findings.filter(({ level }) => level === 'warning').length;

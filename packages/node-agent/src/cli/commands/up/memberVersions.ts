@@ -6,7 +6,7 @@ import { ok, type Result, refuse } from '@hedgerow/core';
 import { callAgent } from '../../../api/index.ts';
 import { listed, nameOrId } from '../../../support/text.ts';
 
-const need = 'The encrypted tunnel needs this version of Hedgerow on every host';
+const requirementText = 'The encrypted tunnel needs this version of Hedgerow on every host';
 
 /** See `LocalNode.checkMembersCanEncrypt`. */
 export async function checkMembersCanEncrypt(runDir: string): Promise<Result<void>> {
@@ -14,23 +14,23 @@ export async function checkMembersCanEncrypt(runDir: string): Promise<Result<voi
   if (!members.ok)
     return refuse(
       'agent-down',
-      `${need}, and only a running agent can check that. Run "hedgerow up" first, then repeat this command. Nothing was changed.`,
+      `${requirementText}, and only a running agent can check that. Run "hedgerow up" first, then repeat this command. Nothing was changed.`,
     );
-  const old: string[] = [];
-  const silent: string[] = [];
+  const outdatedMembers: string[] = [];
+  const silentMembers: string[] = [];
   for (const each of members.value.filter(({ isGone }) => !isGone)) {
     const routes = await callAgent(runDir, 'GET /v1/node/routes', { member: each.member });
-    if (!routes.ok) silent.push(nameOrId(each));
-    else if (!routes.value.canEncrypt) old.push(nameOrId(each));
+    if (!routes.ok) silentMembers.push(nameOrId(each));
+    else if (!routes.value.canEncrypt) outdatedMembers.push(nameOrId(each));
   }
-  if (old.length > 0)
+  if (outdatedMembers.length > 0)
     return refuse(
       'too-old',
-      `${need}. Upgrade ${listed(old)}, then repeat this command. Nothing was changed.`,
+      `${requirementText}. Upgrade ${listed(outdatedMembers)}, then repeat this command. Nothing was changed.`,
     );
-  if (silent.length === 0) return ok(undefined);
+  if (silentMembers.length === 0) return ok(undefined);
   return refuse(
     'version-unknown',
-    `${need}, and ${listed(silent)} did not answer. Start an upgraded agent there, then repeat this command. For a host that is permanently off, "hedgerow up" prints the command that removes it. Nothing was changed.`,
+    `${requirementText}, and ${listed(silentMembers)} did not answer. Start an upgraded agent there, then repeat this command. For a host that is permanently off, "hedgerow up" prints the command that removes it. Nothing was changed.`,
   );
 }

@@ -6,7 +6,7 @@ import { defaultStateDir } from '../../config/places.ts';
 import { type Host, systemctl } from '../../system/host.ts';
 import { hasLostState, lostStateText } from '../../system/lostState.ts';
 import { ownPaths } from '../../system/ownFiles.ts';
-import { checkFree, freePool, type UsedRange } from '../../system/ranges.ts';
+import { checkNoOverlap, chooseFreePool, type UsedRange } from '../../system/ranges.ts';
 import type { Runtime } from '../../system/runtime.ts';
 import { parsePools } from '../init.ts';
 import { abandonedRanges } from './abandon.ts';
@@ -14,17 +14,17 @@ import type { UpRequest } from './request.ts';
 import type { Plan, Step } from './runner.ts';
 
 /** The end of the message with which `up` refuses a pool on a host that is already a member. */
-export const memberOutcome =
+export const stillMemberText =
   'This host is a member, and no network was created. Repeat "hedgerow up" afterwards, or leave with "hedgerow down".';
 
 /** The refusal on a host that was forgotten or revoked. */
-export const removed: Result<never> = refuse(
+export const removedRefusal: Result<never> = refuse(
   'forgotten',
   'This host has left its cluster or was forgotten. Remove its containers, run "hedgerow down", and then the line that "hedgerow up" prints on an operator.',
 );
 
 /** Returns enough of a cluster id for people to compare. */
-export function shortCluster(id: string): string {
+export function shortClusterId(id: string): string {
   return id.slice(0, 19);
 }
 
@@ -34,7 +34,7 @@ export interface MembershipFacts {
   /** The id of the member's cluster. */
   readonly cluster?: string;
   /** True if the member's agent may have run. */
-  readonly hasRun: boolean;
+  readonly hasAgentRun: boolean;
   /** Other hosts may still allocate from these pools, whose cluster this host abandoned with `down --force`. */
   readonly abandoned?: readonly UsedRange[];
   /** True if this host had a member, and has not run `down` since. */
@@ -54,7 +54,7 @@ export async function gatherMembership(
   if (member.value === undefined)
     return ok({
       state: node.hasState() ? 'left' : 'new',
-      hasRun: false,
+      hasAgentRun: false,
       abandoned: abandonedRanges(host),
       formerCluster: node.lastCluster(),
       wasMember: hadMember(host, runtimes),
@@ -63,7 +63,7 @@ export async function gatherMembership(
   return ok({
     state: last.ok && last.value?.end ? 'removed' : 'member',
     cluster: member.value.network,
-    hasRun: ownPaths(host).length > 0 || node.hasRunSinceBoot(),
+    hasAgentRun: ownPaths(host).length > 0 || node.hasRunSinceBoot(),
   });
 }
 
@@ -83,7 +83,7 @@ export function planMembership(
   facts: MembershipFacts,
   used: readonly UsedRange[],
 ): Result<Plan> {
-  if (facts.state === 'removed') return removed;
+  if (facts.state === 'removed') return removedRefusal;
   const cluster = facts.cluster ?? token?.cluster;
   if (cluster === undefined && missedToken !== undefined)
     return refuse(
@@ -94,14 +94,14 @@ export function planMembership(
   if (token && token.cluster !== cluster)
     return refuse(
       'other-network',
-      `This host is a member of another cluster (${shortCluster(cluster)}) than the token's (${shortCluster(token.cluster)}). To move it, run "hedgerow down" first. To stay, pass no token and unset HEDGEROW_TOKEN. Nothing was changed.`,
+      `This host is a member of another cluster (${shortClusterId(cluster)}) than the token's (${shortClusterId(token.cluster)}). To move it, run "hedgerow down" first. To stay, pass no token and unset HEDGEROW_TOKEN. Nothing was changed.`,
     );
   const notices = initOptions
     .filter(({ key }) => flags[key] !== undefined)
     .map(({ key }) => `warning: --${key} applies only to a new cluster, so it has no effect now`);
   const mustJoin = token !== undefined && facts.state !== 'member';
   const step: Step = {
-    title: `${mustJoin ? 'Join' : 'Remain a member of'} the cluster ${shortCluster(cluster)}`,
+    title: `${mustJoin ? 'Join' : 'Remain a member of'} the cluster ${shortClusterId(cluster)}`,
     async run(host) {
       if (mustJoin) {
         const joined = await joinWith(host, token.text, waitMs);
@@ -109,7 +109,7 @@ export function planMembership(
         // The sandbox of a running driver still has the former state directory. If this fails, `doctor` reports it.
         if (facts.formerCluster) await systemctl(host, 'try-restart', 'hedgerow-docker.service');
       } else if (token !== undefined) await host.node.reconnect(token.text);
-      const isKnown = facts.hasRun || facts.formerCluster === cluster;
+      const isKnown = facts.hasAgentRun || facts.formerCluster === cluster;
       return isKnown ? ok(undefined) : checkStoredPools(host, used);
     },
   };
@@ -145,7 +145,7 @@ async function joinWith(host: Host, token: string, waitMs: number): Promise<Resu
 function checkStoredPools(host: Host, used: readonly UsedRange[]): Result<unknown> {
   const pools = host.node.genesisPools();
   if (!pools.ok) return pools;
-  return checkFree(pools.value, used, memberOutcome);
+  return checkNoOverlap(pools.value, used, stillMemberText);
 }
 
 function planFounding(
@@ -161,13 +161,13 @@ function planFounding(
   if (wasMember) return refuse('state-lost', `${lostStateText} Nothing was changed.`);
   let pools = requested;
   if (pools.length === 0) {
-    const free = freePool([...used, ...abandoned]);
+    const free = chooseFreePool([...used, ...abandoned]);
     if (!free.ok) return free;
     pools = [`default=${free.value}`];
   }
   const parsed = parsePools(pools);
   if (!parsed.ok) return parsed;
-  const free = checkFree(parsed.value, used, 'Nothing was changed.');
+  const free = checkNoOverlap(parsed.value, used, 'Nothing was changed.');
   if (!free.ok) return free;
   const notices = used
     .filter(({ importer }) => importer && importer !== 'docker')
@@ -176,5 +176,5 @@ function planFounding(
         `note: ${user} keeps its own allocator. To replace it instead, see "hedgerow import ${importer}"`,
     );
   const title = `Create a new cluster with the pool ${pools.join(' and ')}`;
-  return ok({ notices, steps: [{ title, run: (host) => host.node.found(pools) }] });
+  return ok({ notices, steps: [{ title, run: (host) => host.node.foundCluster(pools) }] });
 }

@@ -11,7 +11,7 @@ const maxAncestors = 4;
  * Explains how a token that was meant for `up` got lost. Undefined if nothing suggests that the user wanted to join.
  * Call it only if there is no token.
  */
-export function missedToken(env: Io['env'], read: Read = textOrEmpty): string | undefined {
+export function explainMissedToken(env: Io['env'], read: Read = textOrEmpty): string | undefined {
   if (env['HEDGEROW_TOKEN'] !== undefined) return 'HEDGEROW_TOKEN is set, but empty';
   const similar = Object.keys(env).find((name) => /^HEDGEROW_.*TOKEN/i.test(name));
   if (similar !== undefined) return `${similar} is set, but "up" reads only HEDGEROW_TOKEN`;

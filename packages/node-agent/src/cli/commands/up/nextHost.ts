@@ -7,7 +7,7 @@ import { nameOrId } from '../../../support/text.ts';
 import { isFounder, type Roster } from '../../roster.ts';
 
 /** The smallest cluster size at which ownership is replicated. `up` gives this many hosts the operator role. */
-export const safeSize = 3;
+export const minSafeClusterSize = 3;
 
 /** The join token that `up` prints for the next host. */
 export interface NextHost {
@@ -40,34 +40,36 @@ export function runningOperators({ members, unreachable }: Roster): readonly Mem
  */
 export async function nextToken(
   roster: Roster,
-  obtain: (terms: TokenTerms) => Promise<Result<string>>,
+  obtainToken: (terms: TokenTerms) => Promise<Result<string>>,
   choice: TokenChoice,
 ): Promise<NextHost> {
   const operators = runningOperators(roster);
-  const missing = safeSize - operators.length;
+  const missing = minSafeClusterSize - operators.length;
   if (missing > 0 && operators.some(isFounder)) {
-    const token = await obtain({ role: 'operator', uses: choice.isForScript ? missing : 1 });
+    const token = await obtainToken({ role: 'operator', uses: choice.isForScript ? missing : 1 });
     if (token.ok) return { token: token.value, admitsOperator: true };
-    if (roster.members.length < safeSize) return passedOn(choice);
+    if (roster.members.length < minSafeClusterSize) return reuseOwnToken(choice);
   }
-  const token = await obtain(choice.isForScript ? { role: 'member' } : { role: 'member', uses: 1 });
+  const token = await obtainToken(
+    choice.isForScript ? { role: 'member' } : { role: 'member', uses: 1 },
+  );
   return token.ok ? { token: token.value } : {};
 }
 
 /** Returns the second host's own token, if it can admit the third operator. */
-function passedOn({ ownJoinToken = '', isForScript }: TokenChoice): NextHost {
-  const read = decodeToken(ownJoinToken);
-  if (!read.ok || read.value.invitation.role !== 'operator') return {};
-  const usesLeft = (read.value.invitation.uses?.max ?? Infinity) - 1;
-  const fits = isForScript ? usesLeft > 0 : usesLeft === 1;
-  return fits ? { token: ownJoinToken, admitsOperator: true } : {};
+function reuseOwnToken({ ownJoinToken = '', isForScript }: TokenChoice): NextHost {
+  const decoded = decodeToken(ownJoinToken);
+  if (!decoded.ok || decoded.value.invitation.role !== 'operator') return {};
+  const usesLeft = (decoded.value.invitation.uses?.max ?? Infinity) - 1;
+  const hasSuitableUses = isForScript ? usesLeft > 0 : usesLeft === 1;
+  return hasSuitableUses ? { token: ownJoinToken, admitsOperator: true } : {};
 }
 
 /** Such as ", within 24 h". Empty if this host's clock leaves the token less than half an hour. */
 function deadlineText(token: string): string {
-  const read = decodeToken(token);
-  const hours = read.ok
-    ? Math.round((read.value.invitation.expiresAtMs - Date.now()) / 3_600_000)
+  const decoded = decodeToken(token);
+  const hours = decoded.ok
+    ? Math.round((decoded.value.invitation.expiresAtMs - Date.now()) / 3_600_000)
     : 0;
   return hours > 0 ? `, within ${hours} h` : '';
 }
@@ -82,13 +84,13 @@ export function nextHostLines(
   flags: readonly string[],
 ): readonly string[] {
   const operators = runningOperators(roster);
-  const isShort = operators.length < safeSize;
+  const needsOperators = operators.length < minSafeClusterSize;
   if (token !== undefined) {
-    const promotion = `Such a host needs authority.key to add or remove hosts. To change that once it has joined: ${promotionCommand('HOST')}`;
+    const promotionAdvice = `Such a host needs authority.key to add or remove hosts. To change that once it has joined: ${promotionCommand('HOST')}`;
     return [
       `On the next host${deadlineText(token)} (this line works once; keep it secret):`,
       `  hedgerow up ${[...flags, token].join(' ')}`,
-      ...(isShort && !admitsOperator ? [promotion] : []),
+      ...(needsOperators && !admitsOperator ? [promotionAdvice] : []),
     ];
   }
   if (operators.length === 0)
@@ -97,7 +99,7 @@ export function nextHostLines(
       `  ${promotionCommand(roster.status.member)}`,
     ];
   const founder = operators.find(isFounder);
-  if (isShort && founder)
+  if (needsOperators && founder)
     return [
       `To add a host, get its line from "hedgerow up" on the first host, ${nameOrId(founder)}.`,
     ];

@@ -23,7 +23,7 @@ it.each([{ forgetAfter: '2h' }, { offlineBlocks: '0' }, { holdDown: '0s' }])(
 it('up does not turn on offline blocks on an existing host, or if config.yaml has forget-after', async () => {
   const [configured, manual] = [new FakeHost(), new FakeHost()];
   configured.write(defaultConfigFile, 'forget-after: 2h');
-  must(await manual.node.found(['default=10.9.0.0/16']));
+  must(await manual.node.foundCluster(['default=10.9.0.0/16']));
   manual.startAgent();
   for (const host of [configured, manual, await hostWithScript()]) {
     must(await up(host));

@@ -3,7 +3,7 @@
 import { ok, type Result, refuse } from '@hedgerow/core';
 import type { PoolReport } from '../../../contract/pools.ts';
 import type { Host } from '../../system/host.ts';
-import { serves } from '../../system/networkPools.ts';
+import { servesHost } from '../../system/networkPools.ts';
 import type { Runtime } from '../../system/runtime.ts';
 
 type Pools = readonly PoolReport[];
@@ -12,14 +12,18 @@ type Pools = readonly PoolReport[];
  * Refuses if a runtime has a Hedgerow network that cannot start containers. `up` does not replace such a network,
  * because that would break its stopped containers. Code: `install`.
  */
-export function checkStored(host: Host, found: readonly Runtime[], all: Pools): Result<void> {
-  const removals = found.flatMap(({ name, stored }) => {
+export function checkExistingNetworks(
+  host: Host,
+  runtimes: readonly Runtime[],
+  all: Pools,
+): Result<void> {
+  const removals = runtimes.flatMap(({ name, stored }) => {
     if (stored === undefined) return [];
     const pools = all.filter((pool) => stored.uses(pool) && stored.fits?.(pool) !== false);
     const names = pools.map((pool) => pool.name).join(' and ') || 'none of this cluster';
     if (all.length > pools.length)
       host.notify(`note: the ${name} network keeps its pool: ${names}`);
-    return pools.some(serves) ? [] : `"${stored.removal}"`;
+    return pools.some(servesHost) ? [] : `"${stored.removal}"`;
   });
   if (removals.length === 0) return ok(undefined);
   const remedy = `Remove its containers, run ${removals.join(' and ')}, and repeat "hedgerow up".`;

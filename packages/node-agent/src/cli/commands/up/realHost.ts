@@ -12,27 +12,27 @@ import { readInputText } from '../../../support/inputFile.ts';
 import { runProgram } from '../../../support/programs.ts';
 import { answers } from '../../../support/sockets.ts';
 import { readFileConfig } from '../../config/load.ts';
-import { placeFile } from '../../placeFile.ts';
+import { installFile } from '../../placeFile.ts';
 import { type Content, type Host, searchPath } from '../../system/host.ts';
-import { builtAt } from '../install.ts';
-import type { Caller } from '../types.ts';
+import { bundledProgramPath } from '../install.ts';
+import type { CallerContext } from '../types.ts';
 import { watchAgent } from './agentWatch.ts';
 import { realNode } from './realNode.ts';
 
 /**
- * Returns the `Host` for this machine. `timeout`, such as `2m`, limits each wait for the agent. `programMs` limits the
+ * Returns the `Host` for this machine. `timeout`, such as `2m`, limits each wait for the agent. `programTimeoutMs` limits the
  * run time of each program.
  */
-export function realHost(caller: Caller, timeout: string, programMs = 120_000): Host {
+export function realHost(caller: CallerContext, timeout: string, programTimeoutMs = 120_000): Host {
   const host: Host = {
     node: realNode(caller, timeout, () => watchAgent(host)),
     notify: caller.io.err,
-    exec: (program, ...args) => exec(program, args, programMs),
+    exec: (program, ...args) => exec(program, args, programTimeoutMs),
     callDocker: (path, body) => callEngine(defaultEngine, path, body),
     wouldStartDocker,
     isInstalled: (program) =>
       searchPath.split(':').some((directory) => existsSync(join(directory, program))),
-    programPath: builtAt,
+    programPath: bundledProgramPath,
     isListening: answers,
     containerAddresses: async () => (await addressesSeen()).addresses.map(({ address }) => address),
     exists: existsSync,
@@ -48,7 +48,7 @@ export function realHost(caller: Caller, timeout: string, programMs = 120_000): 
 }
 
 /** Returns the host for a diagnosis. It does not wait for the agent, and gives up on a runtime that hangs for 30 s. */
-export function hostToDiagnose(caller: Caller): Host {
+export function hostToDiagnose(caller: CallerContext): Host {
   return realHost(caller, '0s', 30_000);
 }
 
@@ -73,7 +73,7 @@ function contentAt(path: string): Content | undefined {
 
 function write(path: string, content: Content): Result<void> {
   mkdirDurably(dirname(path), 0o755);
-  if (typeof content === 'string') return placeFile(path, Buffer.from(content), 0o644);
+  if (typeof content === 'string') return installFile(path, Buffer.from(content), 0o644);
   symlinkDurably(content.link, path);
   return ok(undefined);
 }

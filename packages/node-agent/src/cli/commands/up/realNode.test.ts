@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { must, ok } from '@hedgerow/core';
 import { expect, it, onTestFinished } from 'vitest';
 import { createKey, signerOf, writeKey } from '../../../identity/keys/index.ts';
-import type { Caller } from '../types.ts';
+import type { CallerContext } from '../types.ts';
 import { realNode } from './realNode.ts';
 
 it('archives a member whose database is damaged', async () => {
@@ -14,7 +14,7 @@ it('archives a member whose database is damaged', async () => {
   writeKey(join(state, 'key'), key);
   writeFileSync(join(state, 'hedgerow.db'), 'garbage'.repeat(1000), { mode: 0o600 });
   const node = realNode(
-    { config: { state, run: join(state, 'run') } } as Caller,
+    { config: { state, run: join(state, 'run') } } as CallerContext,
     '0s',
     () => async () => ok(undefined),
   );

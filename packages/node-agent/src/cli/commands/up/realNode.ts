@@ -14,19 +14,19 @@ import { checkUnused, damagedState, moveState, openState, setAside } from '../..
 import { mkdirDurably, removeDurably, renameDurably } from '../../../support/disk.ts';
 import { probeNetwork, tunnelNetwork } from '../../../support/holderNames.ts';
 import { answers } from '../../../support/sockets.ts';
-import { acrossRestart, type OnWait } from '../../ask.ts';
+import { type OnWait, retryAcrossRestart } from '../../ask.ts';
 import { type Config, parseDuration } from '../../config/index.ts';
 import { withDockerNames } from '../../dockerNames.ts';
-import { poolsIn } from '../../doctor/gatherHost.ts';
+import { readRunDirPools } from '../../doctor/gatherHost.ts';
 import { earlierCluster } from '../../earlierCluster.ts';
 import { waitUntilAbleToLeave } from '../../leaveCheck.ts';
-import { removalOf, waitUntilReady } from '../../readiness.ts';
-import { reconnectWith } from '../../reconnect.ts';
+import { removalAlarmCode, waitUntilReady } from '../../readiness.ts';
+import { reconnectWithToken } from '../../reconnect.ts';
 import type { LocalNode, Member } from '../../system/host.ts';
 import { leaveCluster } from '../departures.ts';
 import { foundCluster } from '../init.ts';
-import { joinIfNeeded, memberHere } from '../join.ts';
-import type { Caller } from '../types.ts';
+import { joinIfNeeded, localMembership } from '../join.ts';
+import type { CallerContext } from '../types.ts';
 import { waitForForwarding } from './forwardingWait.ts';
 import { removeSavedTokens } from './keptTokens.ts';
 import { checkMembersCanEncrypt } from './memberVersions.ts';
@@ -36,14 +36,18 @@ import { networkMtu } from './networkMtu.ts';
  * Returns the `LocalNode` for this machine. `timeout`, such as `2m`, limits each wait for the agent, and `watch` creates
  * the observer of each.
  */
-export function realNode({ config, io }: Caller, timeout: string, watch: () => OnWait): LocalNode {
+export function realNode(
+  { config, io }: CallerContext,
+  timeout: string,
+  watch: () => OnWait,
+): LocalNode {
   const { run, state } = config;
   const timeoutMs = parseDuration(timeout) ?? 0;
-  const patiently = <T>(call: () => Promise<Result<T>>): Promise<Result<T>> =>
-    acrossRestart(call, timeoutMs, watch());
+  const withRetry = <T>(call: () => Promise<Result<T>>): Promise<Result<T>> =>
+    retryAcrossRestart(call, timeoutMs, watch());
   return {
-    currentMember: () => patiently(() => memberHere({ config, io })),
-    lastMember: () => patiently(() => lastMember(config)),
+    currentMember: () => withRetry(() => localMembership({ config, io })),
+    lastMember: () => withRetry(() => lastMember(config)),
     damagedMember() {
       const damaged = damagedState(state);
       return damaged && { member: damaged.member, network: earlierCluster(run) ?? '' };
@@ -57,9 +61,9 @@ export function realNode({ config, io }: Caller, timeout: string, watch: () => O
       return status.ok ? status.value.version : undefined;
     },
     genesisPools: () => genesisPools(config),
-    pools: () => patiently(() => callAgent(run, 'GET /v1/pools')),
+    pools: () => withRetry(() => callAgent(run, 'GET /v1/pools')),
     async clusterId() {
-      const status = await patiently(() => callAgent(run, 'GET /v1/status'));
+      const status = await withRetry(() => callAgent(run, 'GET /v1/status'));
       return status.ok ? ok(status.value.network) : status;
     },
     async peerCount() {
@@ -74,23 +78,23 @@ export function realNode({ config, io }: Caller, timeout: string, watch: () => O
       return report.ok && report.value.keepsDurable === true;
     },
     containers: () => containerNames(run),
-    found: (pools) =>
+    foundCluster: (pools) =>
       foundCluster(
         { io, config: { ...config, newCluster: { ...config.newCluster, pools } } },
         { discardsToken: true },
       ),
     join: (token, waitMs) => joinIfNeeded({ config, io }, token, waitMs),
-    reconnect: (token) => reconnectWith({ config, io }, token),
+    reconnect: (token) => reconnectWithToken({ config, io }, token),
     checkLeave: () => waitUntilAbleToLeave({ config, io }, 'down', timeoutMs),
     leave: (durable) => leaveCluster({ config, io }, timeout, durable),
     async waitUntilRunning() {
-      await patiently(() => callAgent(run, 'GET /v1/status'));
+      await withRetry(() => callAgent(run, 'GET /v1/status'));
     },
     waitUntilReady: (options) => waitUntilReady(run, timeout, { ...options, onWait: watch() }),
     waitForForwarding: () => waitForForwarding(run, timeoutMs),
-    networkMtu: () => patiently(() => networkMtu(run, timeoutMs)),
+    networkMtu: () => withRetry(() => networkMtu(run, timeoutMs)),
     removeRouting: (cluster) =>
-      clearKernel(cluster, poolsIn(run), new OwnForwarding(run, readBootId())),
+      clearKernel(cluster, readRunDirPools(run), new OwnForwarding(run, readBootId())),
     removeRunDirectory: () => removeDurably(run, { recursive: true }),
     archive: (directory) => archive(config, directory),
   };
@@ -105,12 +109,12 @@ async function mustEncrypt(run: string): Promise<boolean> {
 async function lastMember({ state, run }: Config): Promise<Result<Member | undefined>> {
   const node = await callAgent(run, 'GET /v1/status');
   if (!node.ok) return findStoredMember({ stateDir: state, runDir: run, replaceableEnds: [] });
-  return ok({ ...node.value, end: removalOf(node.value) });
+  return ok({ ...node.value, end: removalAlarmCode(node.value) });
 }
 
 function genesisPools({ state: stateDir, run }: Config): Result<readonly Pool[]> {
   const state = openState(stateDir);
-  if (!state.ok) return damagedState(stateDir) ? ok(poolsIn(run)) : state;
+  if (!state.ok) return damagedState(stateDir) ? ok(readRunDirPools(run)) : state;
   const genesis = decodeGenesis(state.value.store.identity.genesis);
   state.value.store.close();
   return genesis.ok ? ok(genesis.value.pools) : genesis;

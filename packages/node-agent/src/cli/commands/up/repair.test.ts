@@ -59,7 +59,7 @@ describe.each([
 
   it('comes up after an explicit init', async () => {
     const host = await arrange();
-    must(await host.node.found(['default=10.50.0.0/16']));
+    must(await host.node.foundCluster(['default=10.50.0.0/16']));
     expect(await up(host)).toEqual(ok('done'));
   });
 
@@ -82,7 +82,7 @@ it.each(['10.60.0.0/16', '10.48.0.0/12'])(
   'up refuses an existing Docker network whose pool has changed to %s',
   async (cidr) => {
     const host = await restored();
-    must(await host.node.found([`default=${cidr}`]));
+    must(await host.node.foundCluster([`default=${cidr}`]));
     expect(refusalOf(await up(host))).toContain('"docker network rm hedgerow"');
   },
 );

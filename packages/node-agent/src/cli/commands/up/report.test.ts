@@ -11,7 +11,7 @@ import { startApi } from '../../../api/server.ts';
 import { removalStep } from '../../../api/testAgent.ts';
 import type { Diagnosis } from '../../doctor/diagnose.ts';
 import { type Finding, fault } from '../../doctor/findings.ts';
-import type { Caller } from '../types.ts';
+import type { CallerContext } from '../types.ts';
 import { explainFailure, printClosingLines } from './report.ts';
 import type { UpRequest } from './request.ts';
 import { FakeHost, refusalOf, token } from './testHost.ts';
@@ -23,7 +23,7 @@ async function serve({
   json = false,
   pools = [] as object[],
   status = {},
-} = {}): Promise<Caller> {
+} = {}): Promise<CallerContext> {
   const folder = mkdtempSync(join(tmpdir(), 'hg-report-'));
   const members = names.map((name, at) => ({
     member: name,
@@ -66,18 +66,18 @@ async function serve({
     await server.close();
     rmSync(folder, { recursive: true });
   });
-  return { config: { run: folder, state: folder, json }, io: new FakeHost().io } as Caller;
+  return { config: { run: folder, state: folder, json }, io: new FakeHost().io } as CallerContext;
 }
 
 async function printed(
-  { config }: Caller,
+  { config }: CallerContext,
   state: 'new' | 'member',
   request: Partial<UpRequest> = {},
   problems = 0,
   diagnosis: Partial<Diagnosis> = {},
 ): Promise<string> {
   const { io, out } = new FakeHost();
-  const facts = { runtimes: [], hasService: true, membership: { state, hasRun: true } };
+  const facts = { runtimes: [], hasService: true, membership: { state, hasAgentRun: true } };
   const doctor = { findings: [], problems, warnings: 0, ...diagnosis };
   expect((await printClosingLines({ config, io }, facts, request, doctor)).ok).toBe(problems === 0);
   return out.join('\n');
@@ -196,7 +196,7 @@ it.each([
   expect(refusalOf(failure)).toContain(text);
 });
 
-async function withMap(ui: string, status = {}): Promise<Caller> {
+async function withMap(ui: string, status = {}): Promise<CallerContext> {
   const { config, io } = await serve({ status });
   writeFileSync(join(config.state, 'ui.token'), `${mapToken}\n`);
   return { config: { ...config, ui }, io };

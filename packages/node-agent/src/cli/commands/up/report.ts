@@ -9,7 +9,7 @@ import { modeOfUp, routeModeOf, scriptFile, scriptState } from '../../../host/ne
 import { followsFromOutage, isUnanswered } from '../../../support/outage.ts';
 import { listed, nameOrId, plural } from '../../../support/text.ts';
 import { alreadyPrinted, printResult } from '../../answer.ts';
-import { acrossRestart, waitFor } from '../../ask.ts';
+import { retryAcrossRestart, waitFor } from '../../ask.ts';
 import type { Diagnosis } from '../../doctor/diagnose.ts';
 import { diagnoseSetUp, doctorText, gatherFacts } from '../../doctor/index.ts';
 import { storedKeyPath } from '../../forgetAdvice.ts';
@@ -17,68 +17,78 @@ import { runbookPath } from '../../manual.ts';
 import { isFounder, type Roster, readRoster } from '../../roster.ts';
 import { networkPools } from '../../system/networkPools.ts';
 import { binDirs, confDirs } from '../doctor.ts';
-import type { Caller, CommandContext } from '../types.ts';
+import type { CallerContext, CommandContext } from '../types.ts';
 import type { UpFacts } from './facts.ts';
 import { reuseOrCreateToken } from './keptTokens.ts';
 import { liveMapLines } from './liveMap.ts';
-import { lostHosts, withoutLostHosts } from './lostHosts.ts';
-import { shortCluster } from './membership.ts';
-import { type NextHost, nextHostLines, nextToken, runningOperators, safeSize } from './nextHost.ts';
+import { lostHostAdvice, withoutLostHosts } from './lostHosts.ts';
+import { shortClusterId } from './membership.ts';
+import {
+  minSafeClusterSize,
+  type NextHost,
+  nextHostLines,
+  nextToken,
+  runningOperators,
+} from './nextHost.ts';
 import { hostToDiagnose } from './realHost.ts';
 import type { UpRequest } from './request.ts';
 
 /** How long other members get to install their routes to a new one. */
-const settleMs = 15_000;
+const routesSettleTimeoutMs = 15_000;
 
 const hiddenTokenNote =
   'With a token from a file or HEDGEROW_TOKEN, "up" prints none, because its output may be logged.';
 
 /** How long the final report of `up` waits for an agent that restarts, in milliseconds. */
-const restartMs = 60_000;
+const restartTimeoutMs = 60_000;
 
-/** Prints the final report of `up`. Fails if `doctor` finds a problem, or if no runtime got a network. */
-export async function report(
+/** Prints the final report of `up`. Fails if `diagnosis` finds a problem, or if no runtime got a network. */
+export async function printUpReport(
   context: CommandContext,
   facts: UpFacts,
   request: UpRequest,
 ): Promise<Result<unknown>> {
-  const status = await acrossRestart(
+  const status = await retryAcrossRestart(
     () => callAgent(context.config.run, 'GET /v1/status'),
-    restartMs,
+    restartTimeoutMs,
   );
   if (!status.ok) return status;
-  const doctor = await examineUntilSettled(context, status.value, facts.membership.hasRun);
-  if (!doctor.ok) return doctor;
-  return printClosingLines(context, facts, request, doctor.value);
+  const diagnosis = await runDoctorUntilHealthy(
+    context,
+    status.value,
+    facts.membership.hasAgentRun,
+  );
+  if (!diagnosis.ok) return diagnosis;
+  return printClosingLines(context, facts, request, diagnosis.value);
 }
 
-/** Prints the report for a diagnosis, and fails like `report`. */
+/** Prints the report for a diagnosis, and fails like `printUpReport`. */
 export async function printClosingLines(
-  caller: Caller,
+  caller: CallerContext,
   { runtimes, hasService, membership }: Pick<UpFacts, 'runtimes' | 'hasService' | 'membership'>,
   request: Pick<UpRequest, 'token' | 'hidesToken'>,
-  doctor: Diagnosis,
+  diagnosis: Diagnosis,
 ): Promise<Result<unknown>> {
   const { config, io } = caller;
-  const read = await acrossRestart(() => readRoster(config.run), restartMs);
+  const read = await retryAcrossRestart(() => readRoster(config.run), restartTimeoutMs);
   if (!read.ok) return read;
   const roster = read.value;
   const next = await tokenToShow(caller, roster, request);
-  const lost = await lostHosts(caller, roster);
+  const lost = await lostHostAdvice(caller, roster);
   const { member, network, routes } = roster.status;
   const flags = [
     ...(routes === modeOfUp.name ? [] : [`--routes ${routes}`]),
     ...(config.tunnelPort === undefined ? [] : [`--tunnel-port ${config.tunnelPort}`]),
   ];
   const examples = runtimes.flatMap(({ obstacle, example }) => (obstacle ? [] : example));
-  const isReady = doctor.problems === 0 && (examples.length > 0 || runtimes.length === 0);
-  const todo = stillToDo(roster, await storedKeyPath(caller));
-  const entry = request.token ? 'joined' : 'founded';
-  const outcome = membership.state === 'member' ? 'remained' : entry;
+  const isReady = diagnosis.problems === 0 && (examples.length > 0 || runtimes.length === 0);
+  const todo = remainingSetupSteps(roster, await storedKeyPath(caller));
+  const entryOutcome = request.token ? 'joined' : 'founded';
+  const outcome = membership.state === 'member' ? 'remained' : entryOutcome;
   const hasLostHosts = lost.lines.length > 0;
-  const survival = `To prepare for the loss of ${runningOperators(roster).some(isFounder) ? 'the first' : 'another'} host: ${todo.join(', and ')}.`;
+  const resilienceAdvice = `To prepare for the loss of ${runningOperators(roster).some(isFounder) ? 'the first' : 'another'} host: ${todo.join(', and ')}.`;
   const lines = [
-    doctorParagraph(doctor, hasLostHosts, io),
+    doctorParagraph(diagnosis, hasLostHosts, io),
     clusterText(outcome, roster),
     isReady
       ? await upText(config.run, roster.status)
@@ -89,12 +99,12 @@ export async function printClosingLines(
     ...(hasService || scriptState(config.state) !== 'edited'
       ? []
       : [`Run "sh ${scriptFile}" at each boot, after Docker has started.`]),
-    ...(hasLostHosts ? lost.lines : [survival]),
+    ...(hasLostHosts ? lost.lines : [resilienceAdvice]),
     '',
     ...nextHostLines(roster, next, flags),
     ...(request.hidesToken ? [hiddenTokenNote] : []),
     ...(examples.length > 0 ? ['Start a container:', ...examples.map((line) => `  ${line}`)] : []),
-    ...(isReady && existsSync(dnsProbePath(config.run)) ? notesOnNames() : []),
+    ...(isReady && existsSync(dnsProbePath(config.run)) ? dnsNotes() : []),
   ];
   const hosts = roster.members.map(nameOrId);
   const result = {
@@ -106,7 +116,7 @@ export async function printClosingLines(
     forget: lost.commands,
     todo,
     examples,
-    doctor,
+    doctor: diagnosis,
   };
   const printed = printResult(caller, result, () => lines.join('\n'));
   return isReady ? printed : refuse(alreadyPrinted, 'the host is not ready');
@@ -117,13 +127,13 @@ export async function printClosingLines(
  * waiting for those hosts. If it waits for nothing else, one sentence replaces that message.
  */
 export async function explainFailure(
-  caller: Caller,
+  caller: CallerContext,
   { code, message }: Refusal,
 ): Promise<Result<never>> {
   if (code !== 'timeout') return refuse(code, message);
   const roster = await readRoster(caller.config.run);
   if (!roster.ok) return refuse(code, message);
-  const { lines } = await lostHosts(caller, roster.value);
+  const { lines } = await lostHostAdvice(caller, roster.value);
   const { status, unreachable } = roster.value;
   const cause =
     lines.length > 0 && waitsOnlyForHosts(status)
@@ -137,9 +147,13 @@ function waitsOnlyForHosts({ state, alarms, waiting }: Status): boolean {
   return waiting.every((each) => isUnanswered(each) || followsFromOutage(each));
 }
 
-/** The findings of `doctor`. Empty if the lines about lost hosts cover them all. */
-function doctorParagraph(doctor: Diagnosis, hasLostHosts: boolean, io: Caller['io']): string {
-  const shown = hasLostHosts ? withoutLostHosts(doctor) : doctor;
+/** The findings of `diagnosis`. Empty if the lines about lost hosts cover them all. */
+function doctorParagraph(
+  diagnosis: Diagnosis,
+  hasLostHosts: boolean,
+  io: CallerContext['io'],
+): string {
+  const shown = hasLostHosts ? withoutLostHosts(diagnosis) : diagnosis;
   if (hasLostHosts && shown.findings.length === 0 && shown.recovery === undefined) return '';
   return `\ndoctor: ${doctorText(shown, io)}\n`;
 }
@@ -175,7 +189,7 @@ function clusterText(
     .filter(({ member }) => member !== status.member)
     .map((each) => `${nameOrId(each)}${unreachable.includes(each) ? ' (unreachable)' : ''}`);
   const hosts = listed([`${nameOrId(status)} (this host)`, ...others]);
-  const cluster = `${shortCluster(status.network)}. Hosts: ${hosts}.`;
+  const cluster = `${shortClusterId(status.network)}. Hosts: ${hosts}.`;
   if (outcome === 'joined') return `This host joined the cluster ${cluster}`;
   if (outcome === 'remained') return `This host was already a member of the cluster ${cluster}`;
   return `This host founded a new cluster, ${cluster}\nIf you meant to add it to an existing one, run "hedgerow down", then the line that "hedgerow up" prints there.`;
@@ -186,7 +200,7 @@ function clusterText(
  * and another is returned only for `--json`.
  */
 async function tokenToShow(
-  { config }: Caller,
+  { config }: CallerContext,
   roster: Roster,
   { token, hidesToken }: Pick<UpRequest, 'token' | 'hidesToken'>,
 ): Promise<NextHost> {
@@ -200,33 +214,34 @@ async function tokenToShow(
 
 /**
  * Repeats the checks of `doctor` until they pass, to give other members time to install their routes. The time limit
- * `settleMs` begins after the first run, because on a busy host that run alone can use it up and time out its probes.
+ * `routesSettleTimeoutMs` begins after the first run, because on a busy host that run alone can use it up and time out its probes.
  */
-async function examineUntilSettled(
+async function runDoctorUntilHealthy(
   context: CommandContext,
   status: Status,
-  hasRun: boolean,
+  hasAgentRun: boolean,
 ): Promise<Result<Diagnosis>> {
   const isHealthy = ({ problems }: Diagnosis): boolean => problems === 0;
-  const first = await examine(context, status, hasRun);
+  const first = await runDoctor(context, status, hasAgentRun);
   if (!first.ok || isHealthy(first.value)) return first;
-  return waitFor(() => examine(context, status, hasRun), isHealthy, settleMs);
+  return waitFor(() => runDoctor(context, status, hasAgentRun), isHealthy, routesSettleTimeoutMs);
 }
 
-async function examine(
+async function runDoctor(
   { config, io }: CommandContext,
   { routes }: Status,
-  hasRun: boolean,
+  hasAgentRun: boolean,
 ): Promise<Result<Diagnosis>> {
   const host = hostToDiagnose({ config, io });
   const facts = await gatherFacts({ ...config, routes }, { binDirs, confDirs }, host);
-  return ok(diagnoseSetUp(facts, hasRun));
+  return ok(diagnoseSetUp(facts, hasAgentRun));
 }
 
-function stillToDo({ members }: Roster, key: string | undefined): readonly string[] {
+function remainingSetupSteps({ members }: Roster, key: string | undefined): readonly string[] {
   const todo: string[] = [];
   const operators = members.filter(({ role }) => role === 'operator');
-  if (members.length < safeSize) todo.push(`add ${plural(safeSize - members.length, 'more host')}`);
+  if (members.length < minSafeClusterSize)
+    todo.push(`add ${plural(minSafeClusterSize - members.length, 'more host')}`);
   else if (operators.length < 2) todo.push('add an operator, as "hedgerow status" shows');
   todo.push(
     key
@@ -244,7 +259,7 @@ function tunnelText({ tunnel }: Status): string {
   return `Traffic between hosts uses VXLAN inside the VPN on ${vpn.device}. On every host, give "up" the option --advertise with that host's VPN address.`;
 }
 
-function notesOnNames(): readonly string[] {
+function dnsNotes(): readonly string[] {
   const guide = runbookPath('docs/how-to/docker.md#compose');
   return [
     `A container named web on this network resolves as web.${dnsDomain}.`,

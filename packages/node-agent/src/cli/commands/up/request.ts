@@ -6,10 +6,10 @@ import { badTimeout } from '../../ask.ts';
 import { parseDuration } from '../../config/index.ts';
 import { defaultConfigFile, defaultStateDir } from '../../config/places.ts';
 import type { Io } from '../../io.ts';
-import { readTokenInput, tokenInEnvironment, waitMsOf } from '../../joining.ts';
-import { valuesOf } from '../../options.ts';
+import { parseWaitOption, readTokenInput, tokenInEnvironment } from '../../joining.ts';
+import { optionValues } from '../../options.ts';
 import type { CommandContext } from '../types.ts';
-import { missedToken } from './missedToken.ts';
+import { explainMissedToken } from './missedToken.ts';
 
 /** The flags that `up` and `down` share. */
 interface CommonFlags {
@@ -61,8 +61,8 @@ export function readCommonFlags(context: CommandContext): Result<CommonFlags> {
   const unknown = skip.find((name) => !skippable.includes(name));
   if (unknown !== undefined)
     return refuse('usage', `--skip takes docker, podman, containerd or nomad, not "${unknown}".`);
-  const places = checkPlaces(context);
-  if (!places.ok) return places;
+  const pathCheck = checkRootAndPaths(context);
+  if (!pathCheck.ok) return pathCheck;
   return ok({ timeout, skip, yes, dryRun });
 }
 
@@ -72,19 +72,19 @@ export async function readUpRequest({
   command,
   io,
 }: CommandContext): Promise<Result<UpRequest>> {
-  const waitMs = waitMsOf(command);
+  const waitMs = parseWaitOption(command);
   if (!waitMs.ok) return waitMs;
   const request = {
     waitMs: waitMs.value,
     pools: config.newCluster.pools,
-    flags: valuesOf(command),
+    flags: optionValues(command),
     env: io.env,
   };
   const hasToken =
     command.args.length > 0 ||
     'tokenFile' in command.opts() ||
     tokenInEnvironment(io) !== undefined;
-  if (!hasToken) return ok({ ...request, missedToken: missedToken(io.env) });
+  if (!hasToken) return ok({ ...request, missedToken: explainMissedToken(io.env) });
   const text = await readTokenInput(command, io);
   if (!text.ok) return text;
   const token = decodeToken(text.value);
@@ -101,9 +101,9 @@ export async function readUpRequest({
  * Checks that the command runs as root with the default directories. The systemd units and drivers expect those, and
  * only root can read them. Codes: `usage`, `install`.
  */
-function checkPlaces({ config, command, io }: CommandContext): Result<void> {
+function checkRootAndPaths({ config, command, io }: CommandContext): Result<void> {
   const name = `"hedgerow ${command.name()}"`;
-  const file = valuesOf(command)['config'] ?? io.env['HEDGEROW_CONFIG'] ?? defaultConfigFile;
+  const file = optionValues(command)['config'] ?? io.env['HEDGEROW_CONFIG'] ?? defaultConfigFile;
   if (
     config.state !== defaultStateDir ||
     config.run !== defaultRunDir ||

@@ -8,16 +8,16 @@ import {
   scriptFile,
   scriptState,
 } from '../../../host/network/index.ts';
-import { commonOptions, daemonOptions, nodeOptions, variableOf } from '../../config/index.ts';
+import { commonOptions, daemonOptions, envVariableName, nodeOptions } from '../../config/index.ts';
 import { defaultConfigFile, defaultStateDir, upConfigFile } from '../../config/places.ts';
 import { camelCase } from '../../options.ts';
 import { type Host, systemctl } from '../../system/host.ts';
-import { isUsers, writeOwn } from '../../system/ownFiles.ts';
+import { isUserFile, writeOwnFiles } from '../../system/ownFiles.ts';
 import { offlineDefaults, offlineText } from './offlineBlocks.ts';
 import type { UpRequest } from './request.ts';
 import type { Step } from './runner.ts';
 
-const stored = [
+const storedOptions = [
   ...commonOptions.filter(({ key }) => key === 'log-level'),
   ...nodeOptions,
   ...daemonOptions,
@@ -29,10 +29,10 @@ export type Settings = Readonly<Record<string, unknown>>;
 /** What `up` knows of the user's config.yaml and of its own up.yaml. */
 export interface SettingsFacts {
   /** The options in config.yaml. */
-  readonly users: Settings;
+  readonly userOptions: Settings;
   /** The options in up.yaml. */
-  readonly earlier: Settings;
-  readonly earlierText: string;
+  readonly upOptions: Settings;
+  readonly upFileText: string;
   /** True if the user wrote or edited up.yaml. */
   readonly isEdited: boolean;
   /** False if `up` has stored options before, or if this member's agent has run without them. */
@@ -43,15 +43,15 @@ export interface SettingsFacts {
 
 /** Reads config.yaml, up.yaml and the state of the firewall script of 0.2.0. Code: `config`. */
 export function gatherSettings(host: Host): Result<SettingsFacts> {
-  const earlier = host.readConfig(upConfigFile);
-  if (!earlier.ok) return earlier;
-  const users = host.readConfig(defaultConfigFile);
-  if (!users.ok) return users;
+  const upOptions = host.readConfig(upConfigFile);
+  if (!upOptions.ok) return upOptions;
+  const userOptions = host.readConfig(defaultConfigFile);
+  if (!userOptions.ok) return userOptions;
   return ok({
-    users: users.value,
-    earlier: earlier.value,
-    earlierText: host.read(upConfigFile),
-    isEdited: isUsers(host, upConfigFile),
+    userOptions: userOptions.value,
+    upOptions: upOptions.value,
+    upFileText: host.read(upConfigFile),
+    isEdited: isUserFile(host, upConfigFile),
     isNewHost: !host.exists(upConfigFile) && !(host.node.hasState() && host.node.hasRunSinceBoot()),
     script: scriptState(defaultStateDir, (path) => host.read(path)),
   });
@@ -74,16 +74,16 @@ const emptyScriptStep: Step = {
 
 /** Returns the steps that store the agent's options in up.yaml. There are none if the stored options are current. */
 export function settingsSteps(settings: Settings, facts: SettingsFacts): readonly Step[] {
-  const isUndecided = !('forwarding' in { ...settings, ...facts.users });
-  if (isUndecided && facts.script === 'absent') return [emptyScriptStep];
+  const isForwardingUnset = !('forwarding' in { ...settings, ...facts.userOptions });
+  if (isForwardingUnset && facts.script === 'absent') return [emptyScriptStep];
   const text = settingsText(settings);
-  if (facts.earlierText === text || facts.isEdited) return [];
+  if (facts.upFileText === text || facts.isEdited) return [];
   const values = Object.entries(settings).map(([key, value]) => `${key}: ${value}`);
-  const turnsOn = settings['pin-blocks'] === 'on' && facts.earlier['pin-blocks'] !== 'on';
+  const enablesPinning = settings['pin-blocks'] === 'on' && facts.upOptions['pin-blocks'] !== 'on';
   return [
     {
       title: `Write the agent's options to ${upConfigFile}`,
-      explanation: ` (${values.join(', ') || 'none'})${turnsOn ? `. ${offlineText}` : ''}`,
+      explanation: ` (${values.join(', ') || 'none'})${enablesPinning ? `. ${offlineText}` : ''}`,
       run: (host) => storeSettings(host, settings),
     },
   ];
@@ -99,7 +99,7 @@ async function writeSettings(host: Host, path: string, text: string): Promise<Re
   // still runs with the old options.
   const stopped = await systemctl(host, 'stop', 'hedgerow');
   if (!stopped.ok) return stopped;
-  const written = writeOwn(host, { [path]: text });
+  const written = writeOwnFiles(host, { [path]: text });
   if (!written.ok) return written;
   if (!(await host.node.isRunning())) return ok(undefined);
   return refuse(
@@ -111,20 +111,21 @@ async function writeSettings(host: Host, path: string, text: string): Promise<Re
 /**
  * Merges the options of this `up` into those of earlier runs. Refuses an option that a file of the user would override.
  */
-export function settingsOf(
+export function mergeSettings(
   { flags, env }: UpRequest,
-  { users, earlier, isEdited, script, isNewHost }: SettingsFacts,
+  { userOptions, upOptions, isEdited, script, isNewHost }: SettingsFacts,
 ): Result<Settings> {
-  const settings = { ...earlier };
-  if (!('routes' in users)) settings['routes'] ??= modeOfUp.name;
-  if (!('forwarding' in users) && !isEdited && script !== 'edited') settings['forwarding'] ??= 'on';
-  for (const { key, sameAs = key } of stored) {
-    const value = flags[camelCase(key)] ?? (env[variableOf(key)] || undefined);
-    const alias = stored.find((option) => option.sameAs === sameAs)?.key ?? key;
-    const fixed = users[sameAs] ?? users[alias];
-    if (value === undefined || `${value}` === `${fixed ?? earlier[sameAs]}`) continue;
-    if (fixed !== undefined || isEdited) {
-      const file = fixed === undefined ? upConfigFile : defaultConfigFile;
+  const settings = { ...upOptions };
+  if (!('routes' in userOptions)) settings['routes'] ??= modeOfUp.name;
+  if (!('forwarding' in userOptions) && !isEdited && script !== 'edited')
+    settings['forwarding'] ??= 'on';
+  for (const { key, sameAs = key } of storedOptions) {
+    const value = flags[camelCase(key)] ?? (env[envVariableName(key)] || undefined);
+    const alias = storedOptions.find((option) => option.sameAs === sameAs)?.key ?? key;
+    const userValue = userOptions[sameAs] ?? userOptions[alias];
+    if (value === undefined || `${value}` === `${userValue ?? upOptions[sameAs]}`) continue;
+    if (userValue !== undefined || isEdited) {
+      const file = userValue === undefined ? upConfigFile : defaultConfigFile;
       return refuse(
         'config',
         `--${key} ${value} differs from ${file}, which you have edited. Set ${key} there instead. Nothing was changed.`,
@@ -132,12 +133,12 @@ export function settingsOf(
     }
     settings[sameAs] = value;
   }
-  return ok({ ...settings, ...(isNewHost && offlineDefaults({ ...settings, ...users })) });
+  return ok({ ...settings, ...(isNewHost && offlineDefaults({ ...settings, ...userOptions })) });
 }
 
 /** Returns the text of up.yaml. The same options give the same text, whether they came from flags or from the file. */
 function settingsText(settings: Settings): string {
-  const entries = stored
+  const entries = storedOptions
     .filter(({ key }) => key in settings)
     .map(({ key, kind }) => [key, kind === 'list' ? [settings[key]].flat() : settings[key]]);
   return `# Written by "hedgerow up". config.yaml overrides it.\n${stringify(Object.fromEntries(entries))}`;

@@ -10,7 +10,7 @@ import { parseConfigFile } from '../../config/load.ts';
 import { upConfigFile, upDoneFile } from '../../config/places.ts';
 import type { Io } from '../../io.ts';
 import type { Content, Host, LocalNode, Member } from '../../system/host.ts';
-import { writeOwn } from '../../system/ownFiles.ts';
+import { writeOwnFiles } from '../../system/ownFiles.ts';
 import { parsePools } from '../init.ts';
 import { planDown } from './downPlan.ts';
 import { gatherDownFacts, gatherUpFacts } from './facts.ts';
@@ -101,7 +101,7 @@ export class FakeHost implements Host {
     durableCount: async () => this.state.durable,
     keepsDurable: async () => this.state.keepsDurable,
     containers: async () => this.state.containers,
-    found: async (pools) => this.admit('found', pools, 0),
+    foundCluster: async (pools) => this.admit('found', pools, 0),
     join: async () => this.admit('join', ['default=10.50.0.0/16'], 2),
     reconnect: async () => undefined,
     checkLeave: async () => this.ask(true),
@@ -295,7 +295,7 @@ export async function hostWithScript(): Promise<FakeHost> {
   const host = await hostThatIsUp();
   host.remove(upDoneFile);
   must(
-    writeOwn(host, {
+    writeOwnFiles(host, {
       [upConfigFile]: 'routes: vxlan',
       [scriptFile]: 'rules',
       [scriptUnitFile]: 'unit',

@@ -3,18 +3,18 @@ import { ok, type Result, refuse } from '@hedgerow/core';
 import { bridgeName } from '../../../host/network/index.ts';
 import { checkModules } from '../../system/kernelModules.ts';
 import { networkPools } from '../../system/networkPools.ts';
-import { checkFree, type UsedRange } from '../../system/ranges.ts';
+import { checkNoOverlap, type UsedRange } from '../../system/ranges.ts';
 import { networkName, type Runtime } from '../../system/runtime.ts';
 import { agentStep } from './agentStep.ts';
 import { planDns } from './dns.ts';
-import { adoptingEncryption, encryptionNotices } from './encryption.ts';
+import { encryptionNotices, withEncryptionAdoption } from './encryption.ts';
 import type { UpFacts } from './facts.ts';
 import { forwardingStep } from './forwarding.ts';
-import { memberOutcome, planMembership } from './membership.ts';
-import { checkStored } from './pools.ts';
+import { planMembership, stillMemberText } from './membership.ts';
+import { checkExistingNetworks } from './pools.ts';
 import type { UpRequest } from './request.ts';
 import type { Plan, Step } from './runner.ts';
-import { settingsOf, settingsSteps } from './settings.ts';
+import { mergeSettings, settingsSteps } from './settings.ts';
 
 /** Plans the steps of `hedgerow up`. It changes nothing, so a refusal leaves the host as it was. */
 export function planUp(request: UpRequest, facts: UpFacts): Result<Plan> {
@@ -24,17 +24,17 @@ export function planUp(request: UpRequest, facts: UpFacts): Result<Plan> {
       'install',
       `This host lacks ${missing.join(' and ')}: ${facts.installAdvice}. Nothing was changed.`,
     );
-  const settings = settingsOf(request, facts.settings);
+  const settings = mergeSettings(request, facts.settings);
   if (!settings.ok) return settings;
   const modules = checkModules(facts.missingModules, {
     ...settings.value,
-    ...facts.settings.users,
+    ...facts.settings.userOptions,
   });
   if (!modules.ok) return modules;
-  const option = facts.settings.users['forwarding'] ?? settings.value['forwarding'];
-  const used = [...cni.networks, ...runtimes].flatMap(({ ranges }) => ranges);
+  const forwardingOption = facts.settings.userOptions['forwarding'] ?? settings.value['forwarding'];
+  const usedRanges = [...cni.networks, ...runtimes].flatMap(({ ranges }) => ranges);
   const membership = planMembership(request, facts.membership, [
-    ...used,
+    ...usedRanges,
     ...foreignRanges(request, facts),
   ]);
   if (!membership.ok) return membership;
@@ -51,10 +51,10 @@ export function planUp(request: UpRequest, facts: UpFacts): Result<Plan> {
     steps: [
       ...membership.value.steps,
       ...settingsSteps(dns.settings, facts.settings),
-      adoptingEncryption(start, dns.settings, request, facts),
+      withEncryptionAdoption(start, dns.settings, request, facts),
       ...dns.steps,
-      ...networkSteps(usable, used, dns.isOn),
-      forwardingStep(option, facts.settings),
+      ...networkSteps(usable, usedRanges, dns.isOn),
+      forwardingStep(forwardingOption, facts.settings),
     ],
   });
 }
@@ -68,8 +68,8 @@ function foreignRanges(
   const bridges = runtimes
     .flatMap(({ networks = [] }) => networks)
     .flatMap(({ link }) => (link?.type === 'bridge' ? link.bridge : []));
-  const own = new Set([bridgeName, ...bridges]);
-  return hostRanges.filter(({ device }) => device === undefined || !own.has(device));
+  const ownBridges = new Set([bridgeName, ...bridges]);
+  return hostRanges.filter(({ device }) => device === undefined || !ownBridges.has(device));
 }
 
 function warnings({ cni, runtimes }: UpFacts): readonly string[] {
@@ -90,7 +90,7 @@ function warnings({ cni, runtimes }: UpFacts): readonly string[] {
  */
 function networkSteps(
   runtimes: readonly Runtime[],
-  used: readonly UsedRange[],
+  usedRanges: readonly UsedRange[],
   hasDns: boolean,
 ): readonly Step[] {
   return runtimes.map((runtime, at) => ({
@@ -102,10 +102,10 @@ function networkSteps(
       if (!pools.ok) return pools;
       if (at === 0) {
         // Check the existing networks of all runtimes in the first step, so that one refusal names them all.
-        const usable = checkStored(host, runtimes, all.value);
+        const usable = checkExistingNetworks(host, runtimes, all.value);
         if (!usable.ok) return usable;
       }
-      const free = checkFree(pools.value, used, memberOutcome);
+      const free = checkNoOverlap(pools.value, usedRanges, stillMemberText);
       if (!free.ok) return free;
       if (at === 0 && host.isInstalled('firewall-cmd')) {
         // Let the agent finish with firewalld, which the runtimes also change when they create a network.

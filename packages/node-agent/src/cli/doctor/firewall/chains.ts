@@ -50,17 +50,21 @@ export const outsidePrefix: Readonly<Record<4 | 6, Prefix>> = {
  * Predicts whether a chain forwards the pool's packets. `doubtful` means that it drops them unless a rule with an
  * unknown condition accepts them. Rules that drop only some packets are taken as intended.
  */
-export function fateOf(chain: ForwardChain, pool: Prefix): 'accepted' | 'doubtful' | 'dropped' {
-  const known = new Map<string, ReadonlySet<Outcome>>();
-  const enter = (name = ''): ReadonlySet<Outcome> => {
-    const found = known.get(name) ?? outcomesOf(chain.chains.get(name) ?? [], pool, enter);
-    known.set(name, found);
+export function predictVerdict(
+  chain: ForwardChain,
+  pool: Prefix,
+): 'accepted' | 'doubtful' | 'dropped' {
+  const outcomeCache = new Map<string, ReadonlySet<Outcome>>();
+  const enterChain = (name = ''): ReadonlySet<Outcome> => {
+    const found =
+      outcomeCache.get(name) ?? outcomesOf(chain.chains.get(name) ?? [], pool, enterChain);
+    outcomeCache.set(name, found);
     return found;
   };
-  const outcomes = [...outcomesOf(chain.rules, pool, enter)];
-  const ends = new Set(outcomes.map((one) => (one === 'return' ? chain.policy : one)));
-  if (!ends.has('drop')) return 'accepted';
-  return ends.has('accept') ? 'doubtful' : 'dropped';
+  const outcomes = [...outcomesOf(chain.rules, pool, enterChain)];
+  const verdicts = new Set(outcomes.map((one) => (one === 'return' ? chain.policy : one)));
+  if (!verdicts.has('drop')) return 'accepted';
+  return verdicts.has('accept') ? 'doubtful' : 'dropped';
 }
 
 type Outcome = 'accept' | 'drop' | 'return';
@@ -71,23 +75,23 @@ type Outcome = 'accept' | 'drop' | 'return';
 function outcomesOf(
   rules: readonly Rule[],
   pool: Prefix,
-  enter: (name?: string) => ReadonlySet<Outcome>,
+  enterChain: (name?: string) => ReadonlySet<Outcome>,
 ): ReadonlySet<Outcome> {
   const found = new Set<Outcome>();
   for (const { conditions, action, chain } of rules) {
-    const matches = conditions.map((condition) => matchOf(condition, pool));
+    const matches = conditions.map((condition) => evaluateCondition(condition, pool));
     if (matches.includes('no')) continue;
     const isCertain = !matches.includes('maybe');
-    const outcomes = new Set(action === 'jump' || action === 'goto' ? enter(chain) : [action]);
-    const goesOn = action === 'jump' && outcomes.delete('return');
+    const outcomes = new Set(action === 'jump' || action === 'goto' ? enterChain(chain) : [action]);
+    const fallsThrough = action === 'jump' && outcomes.delete('return');
     for (const outcome of outcomes) if (isCertain || outcome !== 'drop') found.add(outcome);
-    if (isCertain && !goesOn) return found;
+    if (isCertain && !fallsThrough) return found;
   }
   return found.add('return');
 }
 
 /** Evaluates a condition for packets whose source and destination are both in the pool. */
-export function matchOf(condition: Condition, pool: Prefix): Match {
+export function evaluateCondition(condition: Condition, pool: Prefix): Match {
   if (typeof condition === 'string') return condition;
   const parsed = condition.prefixes.map(withLength).map(parsePrefix);
   if (parsed.some((one) => one.ok && covers(one.value, pool))) return negated('yes', condition.not);
@@ -95,33 +99,33 @@ export function matchOf(condition: Condition, pool: Prefix): Match {
   return negated('no', condition.not);
 }
 
-function negated(match: 'yes' | 'no', not: boolean): Match {
-  return (match === 'yes') === not ? 'no' : 'yes';
+function negated(match: 'yes' | 'no', isNegated: boolean): Match {
+  return (match === 'yes') === isNegated ? 'no' : 'yes';
 }
 
 /** Evaluates a rule's test of the connection state for the first packet of a connection, whose state is `new`. */
-export function stateMatch(states: readonly string[], not: boolean): Match {
-  return negated(states.some((state) => state.toLowerCase() === 'new') ? 'yes' : 'no', not);
+export function stateMatch(states: readonly string[], isNegated: boolean): Match {
+  return negated(states.some((state) => state.toLowerCase() === 'new') ? 'yes' : 'no', isNegated);
 }
 
 /** Evaluates a rule's test of an interface for traffic between nodes, which never passes Docker's own bridges. */
-export function interfaceMatch(name: string, not: boolean): Match {
-  const isOffTheWay = /^(lo|docker0|docker_gwbridge|br-[\da-f]{12})$/.test(name);
-  return isOffTheWay ? negated('no', not) : 'maybe';
+export function interfaceMatch(name: string, isNegated: boolean): Match {
+  const isLocalOnly = /^(lo|docker0|docker_gwbridge|br-[\da-f]{12})$/.test(name);
+  return isLocalOnly ? negated('no', isNegated) : 'maybe';
 }
 
 /** Returns true if a rule drops packets for this address or its network, and spares other outside addresses. */
-export function singlesOut(chain: ForwardChain, address: string): boolean {
+export function dropsAddress(chain: ForwardChain, address: string): boolean {
   const target = prefixOf(withLength(address));
   if (!chain.families.includes(target.family)) return false;
-  const namesTarget = (condition: Condition): boolean =>
-    matchOf(condition, target) === 'yes' &&
-    matchOf(condition, outsidePrefix[target.family]) === 'no';
+  const mentionsTarget = (condition: Condition): boolean =>
+    evaluateCondition(condition, target) === 'yes' &&
+    evaluateCondition(condition, outsidePrefix[target.family]) === 'no';
   return [chain.rules, ...chain.chains.values()]
     .flat()
     .some(
       ({ action, conditions }) =>
-        action === 'drop' && !conditions.includes('no') && conditions.some(namesTarget),
+        action === 'drop' && !conditions.includes('no') && conditions.some(mentionsTarget),
     );
 }
 

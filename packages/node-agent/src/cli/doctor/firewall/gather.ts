@@ -8,39 +8,41 @@ import { parseNftables } from './nftables.ts';
 
 /** Reads the chains that filter forwarded packets. Undefined if no firewall program is installed, or without root. */
 export async function gatherFirewall(): Promise<readonly ForwardChain[] | undefined> {
-  const [four, six, native] = await Promise.all([
-    ofIptables('iptables', 'ip_tables_names'),
-    ofIptables('ip6tables', 'ip6_tables_names'),
-    ofNftables(),
+  const [ipv4Chains, ipv6Chains, nftChains] = await Promise.all([
+    readIptables('iptables', 'ip_tables_names'),
+    readIptables('ip6tables', 'ip6_tables_names'),
+    readNftables(),
   ]);
-  const listed = [...four, ...six];
-  if (listed.length === 0) return native;
-  const twinOf = ({ program, families }: ForwardChain): ForwardChain | undefined => {
-    const same = `${families[0] === 4 ? 'ip' : 'ip6'} filter FORWARD`;
-    return native?.find(({ label }) => program.endsWith('-nft') && label === same);
+  const iptablesChains = [...ipv4Chains, ...ipv6Chains];
+  if (iptablesChains.length === 0) return nftChains;
+  const nftCounterpart = ({ program, families }: ForwardChain): ForwardChain | undefined => {
+    const nftLabel = `${families[0] === 4 ? 'ip' : 'ip6'} filter FORWARD`;
+    return nftChains?.find(({ label }) => program.endsWith('-nft') && label === nftLabel);
   };
   // Prefer the listing of iptables-nft, because nft cannot show iptables extensions. But iptables silently omits a
   // lookup in a set, so that a ban would seem to drop everything.
-  const shown = listed.filter((chain) => !twinOf(chain)?.usesSets);
-  const twins = shown.map(twinOf);
-  return [...shown, ...(native ?? []).filter((chain) => !twins.includes(chain))];
+  const usableChains = iptablesChains.filter((chain) => !nftCounterpart(chain)?.usesSets);
+  const counterparts = usableChains.map(nftCounterpart);
+  return [...usableChains, ...(nftChains ?? []).filter((chain) => !counterparts.includes(chain))];
 }
 
-async function ofIptables(name: string, loadedTables: string): Promise<readonly ForwardChain[]> {
+async function readIptables(name: string, loadedTables: string): Promise<readonly ForwardChain[]> {
   const read = async (program: string): Promise<readonly ForwardChain[]> => {
     const text = await outputOf(program, ['-w', '-S']);
     return text === undefined ? [] : [parseIptables(program, text)];
   };
   // Check first whether the legacy table is loaded, because listing it would create it.
   const loaded = await readFile(`/proc/net/${loadedTables}`, 'utf8').catch(() => '');
-  const modern = await read(`${name}-nft`);
-  if (!/^filter$/m.test(loaded)) return modern;
-  const legacy = await read(`${name}-legacy`);
+  const nftChains = await read(`${name}-nft`);
+  if (!/^filter$/m.test(loaded)) return nftChains;
+  const legacyChains = await read(`${name}-legacy`);
   // Fall back to the plain name: before version 1.8, iptables has one backend, and its program has no suffix.
-  return modern.length + legacy.length === 0 ? read(name) : [...modern, ...legacy];
+  return nftChains.length + legacyChains.length === 0
+    ? read(name)
+    : [...nftChains, ...legacyChains];
 }
 
-async function ofNftables(): Promise<readonly ForwardChain[] | undefined> {
+async function readNftables(): Promise<readonly ForwardChain[] | undefined> {
   const text = await outputOf('nft', ['--json', '--terse', 'list', 'ruleset']);
   try {
     return text === undefined ? undefined : parseNftables(text);

@@ -20,7 +20,7 @@ export function parseIptables(program: string, text: string): ForwardChain {
   for (const line of text.split('\n')) {
     const [verb, name = '', ...words] = line.match(/"(?:\\.|[^"\\])*"|\S+/g) ?? [];
     if (verb === '-N') chains.set(name, []);
-    if (verb === '-A') chains.get(name)?.push(...ruleOf(words, chains));
+    if (verb === '-A') chains.get(name)?.push(...parseRule(words, chains));
   }
   return {
     program,
@@ -37,12 +37,15 @@ export function parseIptables(program: string, text: string): ForwardChain {
  * Parses one iptables rule, whose target comes last. `chains` already has every chain that the rule can jump to,
  * because iptables prints all chains before any rule.
  */
-function ruleOf(words: readonly string[], chains: ReadonlyMap<string, unknown>): readonly Rule[] {
+function parseRule(
+  words: readonly string[],
+  chains: ReadonlyMap<string, unknown>,
+): readonly Rule[] {
   const end = words.findLastIndex((word) => word === '-j' || word === '-g');
   if (end < 0) return [];
   const conditions = words.slice(0, end).flatMap((word, at): readonly Condition[] => {
     if (!word.startsWith('-')) return [];
-    return [conditionOf(word, words[at + 1] ?? '', words[at - 1] === '!')];
+    return [parseCondition(word, words[at + 1] ?? '', words[at - 1] === '!')];
   });
   const target = words[end + 1] ?? '';
   const verdict = verdicts.get(target);
@@ -51,9 +54,10 @@ function ruleOf(words: readonly string[], chains: ReadonlyMap<string, unknown>):
   return chains.has(target) ? [{ conditions, action, chain: target }] : [];
 }
 
-function conditionOf(option: string, value: string, not: boolean): Condition {
-  if (option === '-s' || option === '-d') return { prefixes: [value], not };
-  if (option === '-i' || option === '-o') return interfaceMatch(value, not);
-  if (option === '--ctstate' || option === '--state') return stateMatch(value.split(','), not);
+function parseCondition(option: string, value: string, isNegated: boolean): Condition {
+  if (option === '-s' || option === '-d') return { prefixes: [value], not: isNegated };
+  if (option === '-i' || option === '-o') return interfaceMatch(value, isNegated);
+  if (option === '--ctstate' || option === '--state')
+    return stateMatch(value.split(','), isNegated);
   return option === '-m' || option === '--comment' ? 'yes' : 'maybe';
 }

@@ -7,18 +7,18 @@ import {
   stateMatch,
 } from './chains.ts';
 
-interface InTable {
+interface TableRef {
   readonly family: string;
   readonly table: string;
 }
 
 interface Item {
-  readonly chain?: InTable & {
+  readonly chain?: TableRef & {
     readonly name: string;
     readonly hook?: string;
     readonly policy?: string;
   };
-  readonly rule?: InTable & {
+  readonly rule?: TableRef & {
     readonly chain: string;
     readonly handle: number;
     readonly expr: readonly Statement[];
@@ -43,7 +43,7 @@ interface Statement {
   readonly goto?: { readonly target: string };
 }
 
-const familiesOf: Readonly<Record<string, readonly (4 | 6)[]>> = {
+const ipFamilies: Readonly<Record<string, readonly (4 | 6)[]>> = {
   ip: [4],
   ip6: [6],
   inet: [4, 6],
@@ -53,7 +53,7 @@ const familiesOf: Readonly<Record<string, readonly (4 | 6)[]>> = {
 export function parseNftables(text: string): readonly ForwardChain[] {
   const items: readonly Item[] = JSON.parse(text).nftables;
   return items.flatMap(({ chain }): readonly ForwardChain[] => {
-    const families = chain?.hook === 'forward' ? familiesOf[chain.family] : undefined;
+    const families = chain?.hook === 'forward' ? ipFamilies[chain.family] : undefined;
     if (chain === undefined || families === undefined) return [];
     const chains = new Map<string, Rule[]>();
     let usesSets = false;
@@ -100,24 +100,24 @@ function conditionOf(statement: Statement): Condition {
   if (statement.match === undefined)
     return 'counter' in statement || 'log' in statement ? 'yes' : 'maybe';
   const { op, left, right } = statement.match;
-  const [values, not] = [valuesOf(right), op === '!='];
+  const [values, isNegated] = [flattenValues(right), op === '!='];
   const { protocol, field } = left.payload ?? {};
-  if (/^ip6? [sd]addr$/.test(`${protocol} ${field}`)) return { prefixes: values, not };
-  if (left.ct?.key === 'state') return stateMatch(values, not);
+  if (/^ip6? [sd]addr$/.test(`${protocol} ${field}`)) return { prefixes: values, not: isNegated };
+  if (left.ct?.key === 'state') return stateMatch(values, isNegated);
   const isInterface = /^[io]if(name)?$/.test(left.meta?.key ?? '');
-  return isInterface && typeof right === 'string' ? interfaceMatch(right, not) : 'maybe';
+  return isInterface && typeof right === 'string' ? interfaceMatch(right, isNegated) : 'maybe';
 }
 
 /**
  * Flattens an nftables value, list or anonymous set into strings. A range or a set's name does not parse as a prefix,
  * so a condition that uses one counts as uncertain.
  */
-function valuesOf(value: unknown): readonly string[] {
-  if (Array.isArray(value)) return value.flatMap(valuesOf);
+function flattenValues(value: unknown): readonly string[] {
+  if (Array.isArray(value)) return value.flatMap(flattenValues);
   const { set, prefix } = Object(value) as {
     readonly set?: unknown;
     readonly prefix?: { readonly addr: string; readonly len: number };
   };
-  if (set !== undefined) return valuesOf(set);
+  if (set !== undefined) return flattenValues(set);
   return [prefix === undefined ? String(value) : `${prefix.addr}/${prefix.len}`];
 }

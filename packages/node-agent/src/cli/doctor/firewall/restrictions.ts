@@ -3,7 +3,7 @@
  * user's restrictions, so `doctor` names the rule instead.
  */
 import type { Prefix } from '@hedgerow/core/address';
-import { type ForwardChain, fateOf, matchOf, type Rule } from './chains.ts';
+import { evaluateCondition, type ForwardChain, predictVerdict, type Rule } from './chains.ts';
 
 /** A rule that drops packets of a pool. */
 interface Restriction {
@@ -37,23 +37,25 @@ export function restrictions(
 function isRestriction(chain: string, { action, conditions, text }: Rule, pool: Prefix): boolean {
   const isOwn = /^hedgerow[\da-f]{6}-/.test(chain) || /--comment "?hedgerow/.test(text ?? '');
   if (action !== 'drop' || isOwn) return false;
-  if (conditions.some((each) => matchOf(each, pool) === 'no')) return false;
-  const namesPool = conditions.some(
-    (each) => typeof each !== 'string' && !each.not && matchOf(each, pool) === 'yes',
+  if (conditions.some((each) => evaluateCondition(each, pool) === 'no')) return false;
+  const mentionsPool = conditions.some(
+    (each) => typeof each !== 'string' && !each.not && evaluateCondition(each, pool) === 'yes',
   );
-  return namesPool || chain === 'DOCKER-USER';
+  return mentionsPool || chain === 'DOCKER-USER';
 }
 
 /** True if the pool's packets would still be dropped if the policy and every other dropping rule accepted them. */
-function isReached(forward: ForwardChain, pool: Prefix, suspect: Rule): boolean {
-  const relax = (rules: readonly Rule[]): readonly Rule[] =>
+function isReached(forward: ForwardChain, pool: Prefix, suspectRule: Rule): boolean {
+  const relaxRules = (rules: readonly Rule[]): readonly Rule[] =>
     rules.map((rule) =>
-      rule.action === 'drop' && rule !== suspect ? { ...rule, action: 'accept' } : rule,
+      rule.action === 'drop' && rule !== suspectRule ? { ...rule, action: 'accept' } : rule,
     );
-  const chains = new Map([...forward.chains].map(([name, rules]) => [name, relax(rules)]));
+  const chains = new Map([...forward.chains].map(([name, rules]) => [name, relaxRules(rules)]));
   return (
-    fateOf({ ...forward, policy: 'accept', rules: relax(forward.rules), chains }, pool) !==
-    'accepted'
+    predictVerdict(
+      { ...forward, policy: 'accept', rules: relaxRules(forward.rules), chains },
+      pool,
+    ) !== 'accepted'
   );
 }
 

@@ -12,7 +12,11 @@ import { type Finding, fault } from '../findings.ts';
 const unloadableMasquerade: RegExp = /(fib daddr type unicast .*)xt target "MASQUERADE"/;
 /** nft 1.1.7 prints the comment of an iptables rule before the counter, but reads it only at the end. */
 const misplacedComment: RegExp = /\scomment "hedgerow[^"]*"(.* counter)/;
-const unloadable: readonly RegExp[] = [unloadableRule, unloadableMasquerade, misplacedComment];
+const unloadablePatterns: readonly RegExp[] = [
+  unloadableRule,
+  unloadableMasquerade,
+  misplacedComment,
+];
 
 /** The files that the distributions load at boot. */
 const bootFiles: readonly string[] = [
@@ -32,23 +36,25 @@ const iptablesFiles: readonly string[] = [
 
 /** Returns the boot files, and the files that they include, that hold such a rule. */
 export function unloadableRulesets(host: Pick<Host, 'read' | 'list'>): readonly string[] {
-  return filesWith(host, bootFiles, (text) => unloadable.some((pattern) => pattern.test(text)));
+  return findMatchingFiles(host, bootFiles, (text) =>
+    unloadablePatterns.some((pattern) => pattern.test(text)),
+  );
 }
 
 /** Returns the saved rulesets of nftables and iptables that have chains or tables whose names begin with `prefix`. */
-export function rulesetsNaming(
+export function rulesetsWithPrefix(
   host: Pick<Host, 'read' | 'list'>,
   prefix: string,
 ): readonly string[] {
-  return filesWith(host, [...bootFiles, ...iptablesFiles], (text) => text.includes(prefix));
+  return findMatchingFiles(host, [...bootFiles, ...iptablesFiles], (text) => text.includes(prefix));
 }
 
-function filesWith(
+function findMatchingFiles(
   host: Pick<Host, 'read' | 'list'>,
-  first: readonly string[],
+  rootFiles: readonly string[],
   matches: (text: string) => boolean,
 ): readonly string[] {
-  const paths = new Set(first);
+  const paths = new Set(rootFiles);
   const found: string[] = [];
   for (const path of paths) {
     const text = host.read(path).replace(/#.*/g, '');

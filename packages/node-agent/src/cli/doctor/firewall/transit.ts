@@ -32,7 +32,7 @@ export async function gatherTransitDrops(
     for (const rule of withTarget(chain, 'DROP')) {
       const [device, destination] = [argumentOf(rule, '-i'), argumentOf(rule, '-d')];
       const packets = Number(argumentOf(rule, '-c'));
-      if (packets > 0 && !accepted.some((each) => isNamedBy(device, each)))
+      if (packets > 0 && !accepted.some((each) => matchesInterface(device, each)))
         found.push({ program, chain, device, destination, packets });
     }
   }
@@ -40,7 +40,7 @@ export async function gatherTransitDrops(
 }
 
 /** True if `pattern`, which may end in the wildcard of iptables, names this interface. */
-function isNamedBy(pattern: string | undefined, device: string): boolean {
+function matchesInterface(pattern: string | undefined, device: string): boolean {
   return pattern?.endsWith('+') ? device.startsWith(pattern.slice(0, -1)) : pattern === device;
 }
 

@@ -5,10 +5,10 @@ import type { ForwardChain, Rule } from './chains.ts';
 export function ufwBlocks({ chains, dropsInput }: ForwardChain, port: number): boolean {
   const rules = chains.get('ufw-user-input') ?? chains.get('ufw6-user-input');
   if (rules === undefined) return false;
-  const deciding = rules.find(
+  const decidingRule = rules.find(
     (rule) => coversPort(rule, port) && (rule.action === 'accept' || isForAllSenders(rule)),
   );
-  return deciding === undefined ? dropsInput === true : deciding.action === 'drop';
+  return decidingRule === undefined ? dropsInput === true : decidingRule.action === 'drop';
 }
 
 function isForAllSenders({ text = '' }: Rule): boolean {

@@ -12,17 +12,17 @@ import { probeNetwork } from '../../../support/holderNames.ts';
 import { runProgram } from '../../../support/programs.ts';
 import { searchPath } from '../../system/host.ts';
 import { linkOf } from './links.ts';
-import { type Namespace, onHost } from './namespace.ts';
+import { hostNamespace, type Namespace } from './namespace.ts';
 import type { MainPlugin, ProbedNetwork } from './types.ts';
 
 /** The name of the interface in the packet probe's namespace. */
 export const device = 'eth0';
 
 /** The CNI error code for "try again later", which the plugin returns for a full pool. */
-const tryAgain = 11;
+const tryAgainCode = 11;
 
 /** Where the agent and the CNI plugins are. */
-export interface Places {
+export interface ProbeDirectories {
   readonly runDir: string;
   readonly binDirs: readonly string[];
 }
@@ -31,17 +31,17 @@ export interface Places {
 export function attach(
   namespace: Namespace,
   network: ProbedNetwork,
-  places: Places,
+  dirs: ProbeDirectories,
 ): Promise<Result<readonly string[]>> {
   return network.plugin === undefined
-    ? attachToBridge(namespace, network, places)
-    : attachByPlugin(namespace, network.plugin, places);
+    ? attachToBridge(namespace, network, dirs)
+    : attachByPlugin(namespace, network.plugin, dirs);
 }
 
 async function attachByPlugin(
   { id, pid }: Namespace,
   plugin: MainPlugin,
-  { runDir, binDirs }: Places,
+  { runDir, binDirs }: ProbeDirectories,
 ): Promise<Result<readonly string[]>> {
   const path = binDirs.map((directory) => join(directory, plugin.type)).find(existsSync);
   if (path === undefined) return refuse('failed', `the plugin ${plugin.type} is not installed`);
@@ -61,7 +61,7 @@ async function attachByPlugin(
   const { ips = [], code, msg, details } = parseReply(stdout);
   if (error === null) return ok(ips.map(({ address }) => address.replace(/\/.*/, '')));
   const why = [msg, details].filter(Boolean).join(': ') || stderr.trim() || error.message.trim();
-  return refuse(code === tryAgain ? 'no-address' : 'failed', `${path}: ${why}`);
+  return refuse(code === tryAgainCode ? 'no-address' : 'failed', `${path}: ${why}`);
 }
 
 interface Reply {
@@ -86,9 +86,9 @@ function parseReply(text: string): Reply {
 async function attachToBridge(
   namespace: Namespace,
   { bridge = '', pools }: ProbedNetwork,
-  { runDir }: Places,
+  { runDir }: ProbeDirectories,
 ): Promise<Result<readonly string[]>> {
-  const link = await linkOf(onHost, bridge);
+  const link = await linkOf(hostNamespace, bridge);
   const gateway = link?.addr_info.find(({ local = '' }) => isIPv4(local));
   if (link === undefined || gateway === undefined)
     return refuse('failed', `the bridge ${bridge} is missing or has no address`);
@@ -101,7 +101,7 @@ async function attachToBridge(
   const batch = ['ip', '-batch', '-'];
   const peer = `peer name ${device} mtu ${link.mtu} netns ${namespace.pid}`;
   const port = `link add veth${namespace.id} up mtu ${link.mtu} master ${bridge} type veth ${peer}\n`;
-  const created = await onHost.exec(batch, port);
+  const created = await hostNamespace.exec(batch, port);
   if (!created.ok) return created;
   const settings = [
     `address add ${addresses[0]}/${gateway.prefixlen} dev ${device}`,
@@ -117,14 +117,14 @@ export async function detach(
   namespace: Namespace,
   { bridge }: ProbedNetwork,
   addresses: readonly string[],
-  { runDir }: Places,
+  { runDir }: ProbeDirectories,
 ): Promise<void> {
   const removed = await namespace.exec(['ip', 'link', 'delete', device]);
   if (!removed.ok) return;
   // Delete the bridge's neighbour entries, so that the next container on this address does not inherit the probe's MAC.
   if (bridge !== undefined)
     for (const address of addresses)
-      await onHost.exec(['ip', 'neigh', 'delete', address, 'dev', bridge]);
-  const place = runPlace(runDir, readBootId());
-  if (place !== undefined) releaseProbe(nodeFiles, place, namespace.id);
+      await hostNamespace.exec(['ip', 'neigh', 'delete', address, 'dev', bridge]);
+  const runPaths = runPlace(runDir, readBootId());
+  if (runPaths !== undefined) releaseProbe(nodeFiles, runPaths, namespace.id);
 }

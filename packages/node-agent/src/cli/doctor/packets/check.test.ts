@@ -5,8 +5,8 @@ import { checkPackets } from './check.ts';
 
 /** Judges a host with these rules, whose gateway answers only the host. */
 function judge(rules: string, label = 'FORWARD'): unknown {
-  const wayOut = { outcome: 'answers-only-host', gateway: '192.0.2.1', device: 'eth0' };
-  const paths = [{ source: '10.244.0.2', hasDefaultRoute: true, members: [], wayOut }];
+  const egress = { outcome: 'answers-only-host', gateway: '192.0.2.1', device: 'eth0' };
+  const paths = [{ source: '10.244.0.2', hasDefaultRoute: true, members: [], egress }];
   const facts = {
     pools: [{ prefix: '10.244.0.0/16' }],
     firewall: [{ ...parseIptables('iptables', rules), label }],

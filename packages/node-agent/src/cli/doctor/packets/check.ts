@@ -6,10 +6,10 @@ import { contains, parseAddress, prefixOf } from '@hedgerow/core/address';
 import { routingLimits } from '../../../contract/routing.ts';
 import { familyOf } from '../../../support/addresses.ts';
 import type { Facts } from '../facts.ts';
-import { type Finding, fault, fine, skipped } from '../findings.ts';
-import { singlesOut } from '../firewall/chains.ts';
+import { type Finding, fault, okFinding, skipped } from '../findings.ts';
+import { dropsAddress } from '../firewall/chains.ts';
 import { forwardingRemedy } from './remedy.ts';
-import type { MemberPath, Paths, WayOut } from './types.ts';
+import type { EgressResult, MemberPath, Paths } from './types.ts';
 
 /** The network and the pool's prefix from which packets were sent. */
 interface Sender {
@@ -30,7 +30,7 @@ export function checkPackets(facts: Facts): readonly Finding[] {
 }
 
 function checkPaths(facts: Facts, network: string, paths: Paths): readonly Finding[] {
-  const { source, hasDefaultRoute, members, wayOut } = paths;
+  const { source, hasDefaultRoute, members, egress } = paths;
   const address = parseAddress(source);
   const pool = facts.pools.find(
     ({ prefix }) => address.ok && contains(prefixOf(prefix), address.value),
@@ -40,7 +40,7 @@ function checkPaths(facts: Facts, network: string, paths: Paths): readonly Findi
   if (hasDefaultRoute)
     return [
       ...members.flatMap((member) => checkMemberPath(facts, sender, member)),
-      ...(wayOut ? [checkEgress(facts, sender, wayOut)] : []),
+      ...(egress ? [checkEgress(facts, sender, egress)] : []),
     ];
   const destination = familyOf(source) === 4 ? '0.0.0.0/0' : '::/0';
   const reached = members.filter(({ answered }) => answered.length > 0);
@@ -51,14 +51,14 @@ function checkPaths(facts: Facts, network: string, paths: Paths): readonly Findi
 }
 
 function checkMemberPath(facts: Facts, { network, pool }: Sender, path: MemberPath): Finding[] {
-  const { name, addresses, containers, answered, device, fullSize, limit } = path;
+  const { name, addresses, containers, answered, device, fullSize, maxPacketBytes } = path;
   if (path.answersOnlyHost) {
     const remedy = forwardingRemedy(facts, pool, 'members');
     return [fault('packet-path', 'not-forwarded', { network, name, device, remedy })];
   }
-  if (limit !== undefined) {
-    const remedy = mtuRemedy(facts, device, limit);
-    return [fault('packet-path', 'mtu', { network, name, fullSize, mtu: limit, remedy })];
+  if (maxPacketBytes !== undefined) {
+    const remedy = mtuRemedy(facts, device, maxPacketBytes);
+    return [fault('packet-path', 'mtu', { network, name, fullSize, mtu: maxPacketBytes, remedy })];
   }
   const answersHost = facts.probes.some((probe) =>
     probe.answered.some((each) => addresses.includes(each)),
@@ -69,7 +69,9 @@ function checkMemberPath(facts: Facts, { network, pool }: Sender, path: MemberPa
     return [fault('packet-path', 'containers-silent', { network, name, addresses: containers })];
   if (answered.length === 0)
     return [skipped(`${name} runs no container, and does not answer probes from ${network}`)];
-  return [fine(`packets of ${fullSize} bytes from ${network} reach ${answered.at(-1)} on ${name}`)];
+  return [
+    okFinding(`packets of ${fullSize} bytes from ${network} reach ${answered.at(-1)} on ${name}`),
+  ];
 }
 
 /** The tunnel adds at least this many bytes to a packet. */
@@ -87,14 +89,15 @@ function mtuRemedy({ agent, runtimes }: Facts, device: string, mtu: number): str
     : `on both hosts, run: hedgerow up --tunnel-mtu ${mtu}`;
 }
 
-function checkEgress(facts: Facts, { network, pool }: Sender, wayOut: WayOut): Finding {
+function checkEgress(facts: Facts, { network, pool }: Sender, egress: EgressResult): Finding {
   const untested = `the IPv${familyOf(pool)} way out of ${network} is untested`;
-  if (wayOut.outcome === 'no-gateway')
+  if (egress.outcome === 'no-gateway')
     return skipped(`${untested}: this host has no default gateway that a container can address`);
-  const { outcome, gateway, device } = wayOut;
+  const { outcome, gateway, device } = egress;
   if (outcome === 'silent') return skipped(`${untested}: the gateway ${gateway} ignores probes`);
-  if (outcome === 'answers') return fine(`packets from ${network} reach the gateway ${gateway}`);
-  const blocker = facts.firewall?.find((chain) => singlesOut(chain, gateway));
+  if (outcome === 'answers')
+    return okFinding(`packets from ${network} reach the gateway ${gateway}`);
+  const blocker = facts.firewall?.find((chain) => dropsAddress(chain, gateway));
   if (blocker !== undefined) {
     const chain = `${blocker.label} of ${blocker.program}`;
     return fault('packet-path', 'gateway-blocked', { network, gateway, chain });

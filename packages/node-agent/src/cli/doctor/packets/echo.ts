@@ -4,12 +4,12 @@
  */
 import type { Result } from '@hedgerow/core';
 import { familyOf } from '../../../support/addresses.ts';
-import type { Origin } from './namespace.ts';
+import type { ProbeOrigin } from './namespace.ts';
 
 /** Resolves to true if a packet of this size is answered. All sizes are in bytes, and include the IP header. */
-export type Echo = (size: number) => Promise<boolean>;
+export type EchoProbe = (size: number) => Promise<boolean>;
 
-const smallSize = 100;
+const smallPacketBytes = 100;
 const headerSize = { 4: 28, 6: 48 } as const;
 const traceroutePort = 33434;
 
@@ -23,17 +23,17 @@ const udpWaitMs = 600;
  * Finds a way to get answers from an address, by trying a small ping and a UDP packet. `ping` is the host's ping
  * command, if it has one.
  */
-export async function findEcho(
-  origin: Origin,
+export async function findEchoProbe(
+  origin: ProbeOrigin,
   address: string,
   ping: readonly string[] | undefined,
-): Promise<Echo | undefined> {
-  const methods = [...(ping ? [byPing(origin, address, ping)] : []), byUdp(origin, address)];
-  for (const echo of methods) if (await echo(smallSize)) return echo;
+): Promise<EchoProbe | undefined> {
+  const methods = [...(ping ? [pingEcho(origin, address, ping)] : []), udpEcho(origin, address)];
+  for (const echo of methods) if (await echo(smallPacketBytes)) return echo;
   return undefined;
 }
 
-function byPing(origin: Origin, address: string, ping: readonly string[]): Echo {
+function pingEcho(origin: ProbeOrigin, address: string, ping: readonly string[]): EchoProbe {
   return async (size) => {
     const payload = size - headerSize[familyOf(address)];
     const command = [...ping, '-c', '1', '-W', '1', '-s', `${payload}`, address];
@@ -41,7 +41,7 @@ function byPing(origin: Origin, address: string, ping: readonly string[]): Echo 
   };
 }
 
-function byUdp(origin: Origin, address: string): Echo {
+function udpEcho(origin: ProbeOrigin, address: string): EchoProbe {
   const family = familyOf(address);
   return async (size) => {
     const datagram = {
@@ -61,7 +61,7 @@ function byUdp(origin: Origin, address: string): Echo {
  * the way sends the same message.
  */
 export function ignoreRejections(
-  namespace: Origin,
+  namespace: ProbeOrigin,
   targets: readonly string[],
 ): Promise<Result<string>> {
   const rules = targets.map((target) => {
@@ -75,14 +75,14 @@ export function ignoreRejections(
 /**
  * Finds the largest packet size that arrives. Undefined if `fullSize` arrives, or if losses do not depend on the size.
  */
-export async function sizeLimit(echo: Echo, fullSize: number): Promise<number | undefined> {
+export async function sizeLimit(echo: EchoProbe, fullSize: number): Promise<number | undefined> {
   if (await echo(fullSize)) return undefined;
-  let [arrives, isLost] = [smallSize, fullSize];
-  while (isLost - arrives > 1) {
-    const size = Math.floor((arrives + isLost) / 2);
-    if (await echo(size)) arrives = size;
-    else isLost = size;
+  let [deliveredSize, lostSize] = [smallPacketBytes, fullSize];
+  while (lostSize - deliveredSize > 1) {
+    const size = Math.floor((deliveredSize + lostSize) / 2);
+    if (await echo(size)) deliveredSize = size;
+    else lostSize = size;
   }
-  const isRepeatable = !(await echo(fullSize)) && (await echo(arrives));
-  return isRepeatable ? arrives : undefined;
+  const isRepeatable = !(await echo(fullSize)) && (await echo(deliveredSize));
+  return isRepeatable ? deliveredSize : undefined;
 }

@@ -5,7 +5,7 @@ import { familyOf } from '../../../support/addresses.ts';
 import type { Host } from '../../system/host.ts';
 import { installAdvice } from '../../system/packages.ts';
 import type { Facts } from '../facts.ts';
-import { attach, detach, type Places } from './attach.ts';
+import { attach, detach, type ProbeDirectories } from './attach.ts';
 import { lookUpAtGateway } from './lookup.ts';
 import { openNamespace } from './namespace.ts';
 import { probedNetworks } from './networks.ts';
@@ -15,7 +15,7 @@ import type { PacketFacts, ProbedNetwork } from './types.ts';
 type Outcome = Partial<PacketFacts>;
 
 /** How many networks are probed together. Each costs a process and an address for some seconds. */
-const probesAtOnce = 4;
+const maxParallelProbes = 4;
 
 /**
  * Sends test packets through each network, as a container would. `facts` has all else that `doctor` gathered. Never
@@ -24,34 +24,38 @@ const probesAtOnce = 4;
 export async function gatherPackets(facts: Facts, host: Host): Promise<readonly PacketFacts[]> {
   const networks = probedNetworks(facts);
   const results: PacketFacts[] = [];
-  for (let at = 0; at < networks.length; at += probesAtOnce) {
-    const batch = networks.slice(at, at + probesAtOnce);
-    results.push(...(await Promise.all(batch.map((each) => examine(each, facts, host)))));
+  for (let at = 0; at < networks.length; at += maxParallelProbes) {
+    const batch = networks.slice(at, at + maxParallelProbes);
+    results.push(...(await Promise.all(batch.map((each) => examineNetwork(each, facts, host)))));
   }
   return results;
 }
 
-async function examine(network: ProbedNetwork, facts: Facts, host: Host): Promise<PacketFacts> {
-  const places = { runDir: facts.config.run, binDirs: facts.cni.binDirs };
+async function examineNetwork(
+  network: ProbedNetwork,
+  facts: Facts,
+  host: Host,
+): Promise<PacketFacts> {
+  const dirs = { runDir: facts.config.run, binDirs: facts.cni.binDirs };
   const targets = {
     members: facts.probes,
     // An internal network reaches only its own pool, as if all pools were isolated.
     pools: network.isInternal
       ? facts.pools.map((pool) => ({ ...pool, isolated: true as const }))
       : facts.pools,
-    outbound: network.isInternal ? [] : (publishedState(places.runDir)?.state.forwarded ?? []),
+    outbound: network.isInternal ? [] : (publishedState(dirs.runDir)?.state.forwarded ?? []),
     ping: [['ping'], ['busybox', 'ping']].find(([program = '']) => host.isInstalled(program)),
   };
-  const skipped = obstacleTo(network, facts, host);
+  const skipped = probeSkipReason(network, facts, host);
   const outcome: Outcome = skipped
     ? { skipped }
-    : await probe(network, places, targets, facts.lookup !== undefined).catch(
+    : await probe(network, dirs, targets, facts.lookup !== undefined).catch(
         ({ message }: Error) => ({ skipped: message }),
       );
   return { label: network.label, repair: network.repair, paths: [], ...outcome };
 }
 
-function obstacleTo(network: ProbedNetwork, facts: Facts, host: Host): string | undefined {
+function probeSkipReason(network: ProbedNetwork, facts: Facts, host: Host): string | undefined {
   // Require a running agent in this network namespace. Only such an agent can tell a running packet probe from a killed
   // one, whose addresses it must release.
   if (facts.agent.status === undefined || facts.kernel === undefined)
@@ -65,20 +69,20 @@ function obstacleTo(network: ProbedNetwork, facts: Facts, host: Host): string | 
   // Do not probe while forwarding is off, because the standard CNI plugins would turn it on.
   const isOff = facts.pools
     .filter(({ name }) => network.pools.includes(name))
-    .some(({ prefix }) => facts.switches[forwardingSwitches[familyOf(prefix)]] === '0');
+    .some(({ prefix }) => facts.sysctls[forwardingSwitches[familyOf(prefix)]] === '0');
   return isOff ? 'forwarding is off' : undefined;
 }
 
 async function probe(
   network: ProbedNetwork,
-  places: Places,
+  dirs: ProbeDirectories,
   targets: Targets,
   hasDns: boolean,
 ): Promise<Outcome> {
   const namespace = await openNamespace();
   let sources: readonly string[] = [];
   try {
-    const attached = await attach(namespace, network, places);
+    const attached = await attach(namespace, network, dirs);
     if (!attached.ok)
       return attached.error.code === 'no-address'
         ? { skipped: 'no address is available for the packet probe' }
@@ -89,7 +93,7 @@ async function probe(
       lookup: hasDns ? await lookUpAtGateway(namespace) : undefined,
     };
   } finally {
-    await detach(namespace, network, sources, places);
+    await detach(namespace, network, sources, dirs);
     namespace.close();
   }
 }

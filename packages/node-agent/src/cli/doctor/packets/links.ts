@@ -1,6 +1,6 @@
 /** Reads the interfaces and routes of the host or of a probe's namespace. */
 import { rowsOf } from '../../../host/network/kernel/runIp.ts';
-import type { Origin } from './namespace.ts';
+import type { ProbeOrigin } from './namespace.ts';
 
 interface Link {
   readonly mtu: number;
@@ -17,22 +17,25 @@ interface Route {
 }
 
 /** The first row that `ip` prints. Undefined if there is none, or if `ip` fails. */
-export async function firstRow<Row>(origin: Origin, ...args: string[]): Promise<Row | undefined> {
+export async function firstRow<Row>(
+  origin: ProbeOrigin,
+  ...args: string[]
+): Promise<Row | undefined> {
   const listed = await origin.exec(['ip', '-json', ...args]);
   return listed.ok ? rowsOf<Row>(listed.value)[0] : undefined;
 }
 
 /** An interface with its addresses. */
-export function linkOf(origin: Origin, device: string): Promise<Link | undefined> {
+export function linkOf(origin: ProbeOrigin, device: string): Promise<Link | undefined> {
   return firstRow(origin, 'address', 'show', 'dev', device);
 }
 
 /** The preferred default route of the main table. */
-export function defaultRoute(origin: Origin, family: 4 | 6): Promise<Route | undefined> {
+export function defaultRoute(origin: ProbeOrigin, family: 4 | 6): Promise<Route | undefined> {
   return firstRow(origin, `-${family}`, 'route', 'show', 'default');
 }
 
 /** The route that a packet to this address takes. */
-export function routeTo(origin: Origin, address: string): Promise<Route | undefined> {
+export function routeTo(origin: ProbeOrigin, address: string): Promise<Route | undefined> {
   return firstRow(origin, 'route', 'get', address);
 }

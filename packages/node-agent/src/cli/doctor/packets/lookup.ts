@@ -2,7 +2,7 @@
 import { dnsDomain } from '@hedgerow/core/internal/podNames';
 import { type NameRecord, probeRecord } from '../../../host/dns/names.ts';
 import { familyOf } from '../../../support/addresses.ts';
-import type { Origin } from './namespace.ts';
+import type { ProbeOrigin } from './namespace.ts';
 import type { Lookup } from './types.ts';
 
 const program = `
@@ -16,18 +16,18 @@ resolver.resolve(name, type, (error, addresses) => console.log(error?.code ?? ad
  * the query to dnsmasq, and dnsmasq answers with the record's address.
  */
 export async function lookUp(
-  origin: Pick<Origin, 'exec'>,
+  origin: Pick<ProbeOrigin, 'exec'>,
   servers: readonly string[],
   [name, address]: NameRecord = probeRecord,
 ): Promise<Lookup> {
   const question = [`${name}.${dnsDomain}`, familyOf(address) === 4 ? 'A' : 'AAAA'];
-  const ran = await origin.exec([process.execPath, '-e', program, ...question, ...servers]);
-  const answer = ran.ok ? ran.value.trim() : ran.error.message;
+  const result = await origin.exec([process.execPath, '-e', program, ...question, ...servers]);
+  const answer = result.ok ? result.value.trim() : result.error.message;
   return answer.split(',').includes(address) ? {} : { failure: answer };
 }
 
 /** Sends the query to a namespace's default gateway. It returns undefined if there is none, or only a link-local one. */
-export async function lookUpAtGateway(origin: Origin): Promise<Lookup | undefined> {
+export async function lookUpAtGateway(origin: ProbeOrigin): Promise<Lookup | undefined> {
   for (const family of ['-4', '-6']) {
     const routes = await origin.exec(['ip', family, 'route', 'show', 'default']);
     const gateway = routes.ok ? /via (?!fe80)(\S+)/.exec(routes.value)?.[1] : undefined;

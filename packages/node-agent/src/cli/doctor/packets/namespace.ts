@@ -10,7 +10,7 @@ import { searchPath } from '../../system/host.ts';
 import { type Datagram, isRefused } from './datagram.ts';
 
 /** A place from which packets are sent: the host, or a probe's namespace. */
-export interface Origin {
+export interface ProbeOrigin {
   /** Runs a program of the host in this network namespace, and returns its output. */
   exec(command: readonly string[], input?: string): Promise<Result<string>>;
   /** Sends a UDP packet from this network namespace. True if the answer is "port unreachable". */
@@ -18,7 +18,7 @@ export interface Origin {
 }
 
 /** The temporary network namespace of one packet probe. */
-export interface Namespace extends Origin {
+export interface Namespace extends ProbeOrigin {
   /** The container id under which the namespace's addresses are allocated. */
   readonly id: string;
   readonly pid: number;
@@ -26,7 +26,7 @@ export interface Namespace extends Origin {
 }
 
 /** The host's own network namespace. */
-export const onHost: Origin = {
+export const hostNamespace: ProbeOrigin = {
   async exec([program = '', ...args], input = '') {
     const options = { env: { PATH: searchPath }, timeout: 30_000, input };
     const { error, stdout, stderr } = await runProgram(program, args, options);
@@ -51,14 +51,14 @@ export async function openNamespace(): Promise<Namespace> {
     env: { PATH: searchPath },
     stdio: ['ignore', 'ignore', 'ignore', 'ipc'],
   });
-  const request = requestsTo(holder);
+  const request = createRequestSender(holder);
   await request({}, server).finally(() => server.close());
   const pid = Number(holder.pid);
   return {
     id,
     pid,
     exec: (command, input) =>
-      onHost.exec(['nsenter', `--net=/proc/${pid}/ns/net`, ...command], input),
+      hostNamespace.exec(['nsenter', `--net=/proc/${pid}/ns/net`, ...command], input),
     isRefused: async (datagram) => (await request({ datagram })) === true,
     close: () => holder.kill('SIGKILL'),
   };
@@ -68,10 +68,12 @@ export async function openNamespace(): Promise<Namespace> {
  * Returns a function that sends a request to the process that holds the probe's namespace. Each call resolves to the
  * answer, or rejects if that process has ended.
  */
-function requestsTo(holder: ChildProcess): (message: object, server?: Server) => Promise<unknown> {
+function createRequestSender(
+  holder: ChildProcess,
+): (message: object, server?: Server) => Promise<unknown> {
   const replies: ((answer: unknown) => void)[] = [];
-  holder.on('message', ({ serial, answer }: { serial: number; answer: unknown }) =>
-    replies[serial]?.(answer),
+  holder.on('message', ({ serial: requestId, answer }: { serial: number; answer: unknown }) =>
+    replies[requestId]?.(answer),
   );
   const ended = new Promise((_, reject) => {
     holder.on('error', reject);
@@ -79,8 +81,8 @@ function requestsTo(holder: ChildProcess): (message: object, server?: Server) =>
   });
   return (message, server) => {
     const reply = new Promise((resolve) => {
-      const serial = replies.push(resolve) - 1;
-      holder.send({ ...message, serial }, server);
+      const requestId = replies.push(resolve) - 1;
+      holder.send({ ...message, serial: requestId }, server);
     });
     return Promise.race([reply, ended]);
   };

@@ -5,7 +5,7 @@ import type { Pool } from '@hedgerow/core/pool';
 import { familyOf } from '../../../support/addresses.ts';
 import { ptpPlugin } from '../../system/cni.ts';
 import type { Facts, RuntimeFacts, RuntimeNetwork } from '../facts.ts';
-import { bridgeSwitches } from '../hostChecks.ts';
+import { bridgeSysctls } from '../hostChecks.ts';
 import type { ProbedNetwork } from './types.ts';
 
 /** The valid networks with routed pools. Of several with the same configuration, only the first is probed. */
@@ -14,9 +14,9 @@ export function probedNetworks(facts: Facts): readonly ProbedNetwork[] {
   const isRouted = (pool: string): boolean => routed.some(({ name }) => name === pool);
   const all = [
     ...(facts.runtimes ?? []).flatMap((runtime) =>
-      (runtime.networks ?? []).flatMap((network) => storedBy(runtime, network, routed)),
+      (runtime.networks ?? []).flatMap((network) => fromRuntimeNetwork(runtime, network, routed)),
     ),
-    ...inFiles(facts),
+    ...fromCniFiles(facts),
   ].filter(({ pools }) => pools.length > 0 && pools.every(isRouted));
   const isFirst = (network: ProbedNetwork): boolean =>
     network ===
@@ -27,7 +27,7 @@ export function probedNetworks(facts: Facts): readonly ProbedNetwork[] {
   return all.filter(isFirst);
 }
 
-function storedBy(
+function fromRuntimeNetwork(
   { id, name, obstacle }: RuntimeFacts,
   { label, link, isInternal, fallbacks = [], ...network }: RuntimeNetwork,
   routed: readonly Pool[],
@@ -51,11 +51,11 @@ function storedBy(
   return [{ ...probed, createsBridgeLate: true, repair: 'run "podman network reload --all"' }];
 }
 
-function inFiles({ cni, config, switches }: Facts): readonly ProbedNetwork[] {
+function fromCniFiles({ cni, config, sysctls }: Facts): readonly ProbedNetwork[] {
   return cni.networks.flatMap(({ file, pools, plugin, bridge, missing, refusal, runDir }) => {
     const isValid = missing.length === 0 && !refusal && (runDir ?? config.run) === config.run;
     // Probe a bridge network only if its bridge exists, because the plugin would create one and leave it behind.
-    const hasBridge = bridge !== undefined && Boolean(switches[bridgeSwitches(bridge).arp]);
+    const hasBridge = bridge !== undefined && Boolean(sysctls[bridgeSysctls(bridge).arp]);
     if (!isValid || !(plugin?.type === 'ptp' || hasBridge)) return [];
     const repair = `correct ${file} or the plugin. If "hedgerow up" wrote the file, remove it and repeat that command`;
     return { label: file, pools, plugin, bridge, repair };

@@ -9,13 +9,13 @@ import { familyOf, withLength } from '../../../support/addresses.ts';
 import { waitFor } from '../../ask.ts';
 import type { Facts } from '../facts.ts';
 import { device as ownDevice } from './attach.ts';
-import { findEcho, ignoreRejections, sizeLimit } from './echo.ts';
+import { findEchoProbe, ignoreRejections, sizeLimit } from './echo.ts';
 import { defaultRoute, linkOf, routeTo } from './links.ts';
-import { type Origin, onHost } from './namespace.ts';
-import type { MemberPath, Paths, WayOut } from './types.ts';
+import { hostNamespace, type ProbeOrigin } from './namespace.ts';
+import type { EgressResult, MemberPath, Paths } from './types.ts';
 
 /** How long to wait for IPv6 duplicate address detection, which normally takes up to 2 s. */
-const settleMs = 5_000;
+const dadTimeoutMs = 5_000;
 
 /** The destinations of the packet probe, and the command with which it pings them. */
 export interface Targets {
@@ -32,7 +32,7 @@ export interface Targets {
  * `nft` fails in the namespace.
  */
 export async function tracePaths(
-  namespace: Origin,
+  namespace: ProbeOrigin,
   source: string,
   { members, pools, outbound, ping }: Targets,
 ): Promise<Paths> {
@@ -41,20 +41,20 @@ export async function tracePaths(
     familyOf(address) === family && !address.startsWith('fe80:');
   const peers = members
     .map((member) =>
-      targetsOn({ ...member, addresses: member.addresses.filter(isUsable) }, source, pools),
+      chooseTargets({ ...member, addresses: member.addresses.filter(isUsable) }, source, pools),
     )
     .filter(({ addresses }) => addresses.length > 0);
-  const { gateway: next, dev = '' } = (await defaultRoute(onHost, family)) ?? {};
+  const { gateway: next, dev = '' } = (await defaultRoute(hostNamespace, family)) ?? {};
   const gateway = next !== undefined && isUsable(next) ? next : undefined;
   const targets = peers.flatMap(({ addresses }) => addresses).concat(gateway ?? []);
   must(await ignoreRejections(namespace, targets));
-  if (family === 6) await untilAddressesSettle(namespace, source);
+  if (family === 6) await waitForDad(namespace, source);
   const hasDefaultRoute = (await defaultRoute(namespace, family)) !== undefined;
-  const [wayOut, ...paths] = await Promise.all([
-    outbound.includes(family) ? traceWayOut(namespace, gateway, dev, ping) : undefined,
+  const [egress, ...paths] = await Promise.all([
+    outbound.includes(family) ? traceEgress(namespace, gateway, dev, ping) : undefined,
     ...peers.map((peer) => traceMember(namespace, peer, ping)),
   ]);
-  return { source, hasDefaultRoute, members: paths, wayOut };
+  return { source, hasDefaultRoute, members: paths, egress };
 }
 
 type Peer = Facts['probes'][number] & Pick<MemberPath, 'containers'>;
@@ -63,65 +63,75 @@ type Peer = Facts['probes'][number] & Pick<MemberPath, 'containers'>;
  * Chooses the addresses of a member that must answer packets from `source`. It omits those that isolation hides, and
  * prefers containers of the source's own pool, which show whether that network works on both hosts.
  */
-function targetsOn(member: Facts['probes'][number], source: string, pools: Facts['pools']): Peer {
+function chooseTargets(
+  member: Facts['probes'][number],
+  source: string,
+  pools: Facts['pools'],
+): Peer {
   const poolOf = (address: string): Pool | undefined =>
     pools.find(({ prefix }) => covers(prefixOf(prefix), prefixOf(withLength(address))));
-  const own = poolOf(source);
-  const isInOwn = (address: string): boolean => poolOf(address) === own;
+  const sourcePool = poolOf(source);
+  const isInSourcePool = (address: string): boolean => poolOf(address) === sourcePool;
   const isOpen = (address: string): boolean =>
-    isInOwn(address) || !(own?.isolated || poolOf(address)?.isolated);
+    isInSourcePool(address) || !(sourcePool?.isolated || poolOf(address)?.isolated);
   // A member with a tunnel lists the tunnel's address first.
   const tunnel = member.port === undefined ? [] : member.addresses.slice(0, 1);
   const listed = member.addresses.slice(tunnel.length);
-  const containers = listed.filter(listed.some(isInOwn) ? isInOwn : isOpen);
+  const containers = listed.filter(listed.some(isInSourcePool) ? isInSourcePool : isOpen);
   return { ...member, addresses: [...tunnel.filter(isOpen), ...containers], containers };
 }
 
 /** Waits until duplicate address detection has ended on both sides of a new link, which carries no IPv6 before that. */
-async function untilAddressesSettle(namespace: Origin, source: string): Promise<void> {
-  const { dev = '' } = (await routeTo(onHost, source)) ?? {};
+async function waitForDad(namespace: ProbeOrigin, source: string): Promise<void> {
+  const { dev = '' } = (await routeTo(hostNamespace, source)) ?? {};
   const isSettled = async (): Promise<Result<boolean>> => {
-    const ends = await Promise.all([linkOf(namespace, ownDevice), linkOf(onHost, dev)]);
+    const linkEnds = await Promise.all([linkOf(namespace, ownDevice), linkOf(hostNamespace, dev)]);
     const isUsable = ({ local = '', tentative = false }): boolean =>
       local.startsWith('fe80:') && !tentative;
-    return ok(ends.every((end) => end?.addr_info.some(isUsable)));
+    return ok(linkEnds.every((end) => end?.addr_info.some(isUsable)));
   };
-  await waitFor(isSettled, Boolean, settleMs);
+  await waitFor(isSettled, Boolean, dadTimeoutMs);
 }
 
-async function traceWayOut(
-  namespace: Origin,
+async function traceEgress(
+  namespace: ProbeOrigin,
   gateway: string | undefined,
   device: string,
   ping: Targets['ping'],
-): Promise<WayOut> {
+): Promise<EgressResult> {
   if (gateway === undefined) return { outcome: 'no-gateway' };
-  if (await findEcho(namespace, gateway, ping)) return { outcome: 'answers', gateway, device };
-  const outcome = (await findEcho(onHost, gateway, ping)) ? 'answers-only-host' : 'silent';
+  if (await findEchoProbe(namespace, gateway, ping)) return { outcome: 'answers', gateway, device };
+  const outcome = (await findEchoProbe(hostNamespace, gateway, ping))
+    ? 'answers-only-host'
+    : 'silent';
   return { outcome, gateway, device };
 }
 
 async function traceMember(
-  namespace: Origin,
+  namespace: ProbeOrigin,
   { name, addresses, containers, answered: answeredHost }: Peer,
   ping: Targets['ping'],
 ): Promise<MemberPath> {
-  const echoes = await Promise.all(addresses.map((each) => findEcho(namespace, each, ping)));
+  const echoProbes = await Promise.all(
+    addresses.map((each) => findEchoProbe(namespace, each, ping)),
+  );
   // Take the last address that answers, to prefer a container. A member lists its tunnel's address first.
-  const echo = echoes.findLast(Boolean);
+  const echo = echoProbes.findLast(Boolean);
   const toCompare = echo ? [] : addresses.filter((each) => answeredHost.includes(each));
-  const fromHost = await Promise.all(toCompare.map((each) => findEcho(onHost, each, ping)));
-  const { dev: device = '' } = (await routeTo(onHost, addresses[0] ?? '')) ?? {};
-  const links = await Promise.all([linkOf(namespace, ownDevice), linkOf(onHost, device)]);
-  const fullSize = Math.min(...links.map((link) => link?.mtu ?? 1500));
+  const fromHost = await Promise.all(
+    toCompare.map((each) => findEchoProbe(hostNamespace, each, ping)),
+  );
+  const { dev: device = '' } = (await routeTo(hostNamespace, addresses[0] ?? '')) ?? {};
+  const links = await Promise.all([linkOf(namespace, ownDevice), linkOf(hostNamespace, device)]);
+  const minMtu = Math.min(...links.map((link) => link?.mtu ?? 1500));
   return {
     name,
     addresses,
     containers,
-    answered: addresses.filter((_, at) => echoes[at]),
+    answered: addresses.filter((_, at) => echoProbes[at]),
     answersOnlyHost: fromHost.some(Boolean),
     device,
-    fullSize,
-    limit: echo && (await sizeLimit(echo, fullSize)),
+    fullSize: minMtu,
+    maxPacketBytes: echo && (await sizeLimit(echo, minMtu)),
   };
 }

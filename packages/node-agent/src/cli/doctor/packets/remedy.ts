@@ -1,7 +1,12 @@
 /** Finds the command that lets a pool's packets through this host's firewall. */
 import { prefixOf } from '@hedgerow/core/address';
 import type { Facts } from '../facts.ts';
-import { type ForwardChain, fateOf, firewalldCommand, outsidePrefix } from '../firewall/chains.ts';
+import {
+  type ForwardChain,
+  firewalldCommand,
+  outsidePrefix,
+  predictVerdict,
+} from '../firewall/chains.ts';
 import { blockingRestriction, restrictions } from '../firewall/restrictions.ts';
 
 /**
@@ -15,31 +20,31 @@ export function forwardingRemedy(
 ): string {
   const prefix = prefixOf(pool);
   const { family } = prefix;
-  const suspects = firewall.filter(
+  const suspectChains = firewall.filter(
     (chain) => chain.families.includes(family) && canDrop(chain, pool, towards),
   );
-  if (suspects.length === 0) {
-    const save = family === 4 ? 'iptables-save' : 'ip6tables-save';
+  if (suspectChains.length === 0) {
+    const saveProgram = family === 4 ? 'iptables-save' : 'ip6tables-save';
     const fault = towards === 'members' ? 'drops them' : 'drops them or prevents masquerading';
-    return `look for a rule that ${fault}: ${save} -c; nft list ruleset; ip -${family} rule`;
+    return `look for a rule that ${fault}: ${saveProgram} -c; nft list ruleset; ip -${family} rule`;
   }
-  const blocking = suspects.flatMap((chain) => blockingRestriction(chain, prefix) ?? []);
-  const named =
+  const blocking = suspectChains.flatMap((chain) => blockingRestriction(chain, prefix) ?? []);
+  const suspectRules =
     blocking.length > 0
       ? blocking
-      : suspects
-          .filter((chain) => fateOf(chain, prefix) === 'accepted')
+      : suspectChains
+          .filter((chain) => predictVerdict(chain, prefix) === 'accepted')
           .flatMap((chain) => restrictions(chain, prefix));
-  if (named.length > 0) {
-    const rules = named.map(({ rule, chain }) => `the rule "${rule}" in the chain ${chain}`);
+  if (suspectRules.length > 0) {
+    const rules = suspectRules.map(({ rule, chain }) => `the rule "${rule}" in the chain ${chain}`);
     if (blocking.length === 0)
       return `check whether ${rules.join(' or ')} drops these packets or their replies, and narrow it`;
-    return `narrow or delete ${rules.join(' and ')}: ${named.map(({ command }) => command).join(' && ')}`;
+    return `narrow or delete ${rules.join(' and ')}: ${suspectRules.map(({ command }) => command).join(' && ')}`;
   }
-  const commands = suspects.flatMap((chain) => {
+  const commands = suspectChains.flatMap((chain) => {
     const { program, label } = chain;
-    const ofFirewalld = firewalldCommand(chain, pool);
-    if (ofFirewalld !== undefined) return ofFirewalld.command;
+    const firewalldFix = firewalldCommand(chain, pool);
+    if (firewalldFix !== undefined) return firewalldFix.command;
     const ip = family === 4 ? 'ip' : 'ip6';
     if (program !== 'nft') {
       const options =
@@ -54,14 +59,14 @@ export function forwardingRemedy(
         : [`saddr ${pool}`, `daddr ${pool} ct state established,related`];
     return matches.map((match) => `nft insert rule ${label} ${ip} ${match} accept`);
   });
-  return `run this ${whenToRun(suspects, pool)}: ${commands.join(' && ')}`;
+  return `run this ${whenToRun(suspectChains, pool)}: ${commands.join(' && ')}`;
 }
 
 /** Says when to run the commands for these chains, and what a reload costs. Only firewalld keeps a change through a boot. */
 function whenToRun(chains: readonly ForwardChain[], pool: string): string {
-  const ofFirewalld = chains.flatMap((chain) => firewalldCommand(chain, pool) ?? []);
-  const when = ofFirewalld.length === chains.length ? 'once' : 'now and at each boot';
-  return ofFirewalld.some(({ reloads }) => reloads)
+  const firewalldFixes = chains.flatMap((chain) => firewalldCommand(chain, pool) ?? []);
+  const when = firewalldFixes.length === chains.length ? 'once' : 'now and at each boot';
+  return firewalldFixes.some(({ reloads }) => reloads)
     ? `${when} (the reload drops firewalld's runtime-only rules, such as bans)`
     : when;
 }
@@ -74,11 +79,12 @@ function canDrop(chain: ForwardChain, pool: string, towards: 'members' | 'outsid
   if (chain.label.includes('hedgerow')) return false;
   const prefix = prefixOf(pool);
   // firewalld's chain always ends with a rejection, so blame it only if it does not accept the pool before that.
-  if (firewalldCommand(chain, pool)) return fateOf(chain, prefix) !== 'accepted';
+  if (firewalldCommand(chain, pool)) return predictVerdict(chain, prefix) !== 'accepted';
   const own = [...chain.rules, ...(chain.chains.get('DOCKER-USER') ?? [])];
   if (own.some(({ action }) => action === 'drop')) return true;
   if (restrictions(chain, prefix).length > 0) return true;
   return (
-    fateOf(chain, towards === 'members' ? prefix : outsidePrefix[prefix.family]) !== 'accepted'
+    predictVerdict(chain, towards === 'members' ? prefix : outsidePrefix[prefix.family]) !==
+    'accepted'
   );
 }

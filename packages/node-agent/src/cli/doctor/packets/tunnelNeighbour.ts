@@ -2,7 +2,7 @@
 import { ok } from '@hedgerow/core';
 import { waitFor } from '../../ask.ts';
 import { firstRow, routeTo } from './links.ts';
-import { onHost } from './namespace.ts';
+import { hostNamespace } from './namespace.ts';
 
 interface Neighbour {
   readonly lladdr?: string;
@@ -10,7 +10,7 @@ interface Neighbour {
 }
 
 /** How long to wait for an ARP or NDP answer. The kernel repeats its request once in this time. */
-const answerMs = 1_500;
+const replyTimeoutMs = 1_500;
 
 /**
  * True if the member's tunnel device, which has `address`, answers ARP or NDP. The test creates a neighbour entry that
@@ -18,18 +18,25 @@ const answerMs = 1_500;
  */
 export async function answersInTunnel(device: string, address: string): Promise<boolean> {
   const entryOf = (neighbour: string): Promise<Neighbour | undefined> =>
-    firstRow(onHost, 'neigh', 'show', neighbour, 'dev', device);
-  const { gateway } = (await routeTo(onHost, address)) ?? {};
+    firstRow(hostNamespace, 'neigh', 'show', neighbour, 'dev', device);
+  const { gateway } = (await routeTo(hostNamespace, address)) ?? {};
   const mac = gateway && (await entryOf(gateway))?.lladdr;
   if (!mac) return false;
   const entry = [address, 'dev', device, 'lladdr', mac];
-  const probeStarted = await onHost.exec(['ip', 'neigh', 'replace', ...entry, 'nud', 'probe']);
+  const probeStarted = await hostNamespace.exec([
+    'ip',
+    'neigh',
+    'replace',
+    ...entry,
+    'nud',
+    'probe',
+  ]);
   if (!probeStarted.ok) return false;
   const reached = await waitFor(
     async () => ok((await entryOf(address))?.state?.includes('REACHABLE') === true),
     Boolean,
-    answerMs,
+    replyTimeoutMs,
   );
-  await onHost.exec(['ip', 'neigh', 'delete', ...entry]);
+  await hostNamespace.exec(['ip', 'neigh', 'delete', ...entry]);
   return reached.ok && reached.value;
 }

@@ -38,11 +38,11 @@ export interface MemberPath {
   /** The size of a full packet in bytes. */
   readonly fullSize: number;
   /** The largest packet size that reaches the member, in bytes. It is set only if packets of `fullSize` are lost. */
-  readonly limit?: number | undefined;
+  readonly maxPacketBytes?: number | undefined;
 }
 
 /** What happened to the packets for the host's default gateway. */
-export type WayOut =
+export type EgressResult =
   | { readonly outcome: 'no-gateway' }
   | {
       readonly outcome: 'answers' | 'answers-only-host' | 'silent';
@@ -56,7 +56,7 @@ export interface Paths {
   readonly hasDefaultRoute: boolean;
   readonly members: readonly MemberPath[];
   /** The result of the packets for the default gateway. Undefined unless the agent manages outbound traffic. */
-  readonly wayOut?: WayOut | undefined;
+  readonly egress?: EgressResult | undefined;
 }
 
 /** The result of a test DNS lookup in `hedgerow.internal`. `failure` is absent if the lookup succeeded. */
