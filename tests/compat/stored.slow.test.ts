@@ -21,7 +21,7 @@ import {
 } from '../../packages/node-agent/src/agent/runtime/storedSet.ts';
 import { readArchives } from '../../packages/node-agent/src/agent/setup/archivedNames.ts';
 import { loadConfig } from '../../packages/node-agent/src/cli/config/index.ts';
-import { silent } from '../../packages/node-agent/src/contract/log.ts';
+import { silentLog } from '../../packages/node-agent/src/contract/log.ts';
 import { readClosedBridges } from '../../packages/node-agent/src/host/network/index.ts';
 import {
   loadAuthorityKey,
@@ -169,7 +169,7 @@ describe.each(openable)('the stored state of release $release', (recording) => {
       for (const dir of [untouched, stateDir]) unpackTree(encrypted.state, dir);
       const { store, key } = must(openState(stateDir));
       const { genesis, network } = store.identity;
-      const log = { ...silent, warn: vi.fn() };
+      const log = { ...silentLog, warn: vi.fn() };
       const votes = new CheckedVotes(verify, store, log);
       const node = { store, signer: signerOf(key), verify };
       const { replica } = must(

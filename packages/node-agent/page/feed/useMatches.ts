@@ -1,7 +1,7 @@
 /** Searches the allocations of all nodes, page by page, until there are enough to show. */
 import { useEffect, useState } from 'preact/hooks';
 import type { AddressPage, ClusterAddress } from '../../src/contract/clusterView.ts';
-import { missingText } from '../../src/contract/clusterWords.ts';
+import { missingMemberText } from '../../src/contract/clusterWords.ts';
 import { fetchJson } from './ask.ts';
 
 const [enough, typingMs] = [8, 300];
@@ -24,7 +24,7 @@ export function useMatches(name: string): Matches {
       if (!isWanted) return;
       const held = [...before.held, ...(page?.addresses ?? [])];
       const problems = before.problems.concat(
-        page?.missing.map(missingText) ?? 'the agent did not reply',
+        page?.missing.map(missingMemberText) ?? 'the agent did not reply',
       );
       const next = held.length < enough && page?.next;
       setMatches({ held, problems, ...(!next && { searched: name }) });

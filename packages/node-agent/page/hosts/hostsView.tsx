@@ -3,7 +3,7 @@ import type { MemberId } from '@hedgerow/core/crypto';
 import { useEffect, useMemo, useRef } from 'preact/hooks';
 import type { Snapshot } from '../../src/api/map/snapshot.ts';
 import type { ClusterAddress } from '../../src/contract/clusterView.ts';
-import { missingText } from '../../src/contract/clusterWords.ts';
+import { missingMemberText } from '../../src/contract/clusterWords.ts';
 import { listed, plural } from '../../src/support/text.ts';
 import { Swatch } from '../panels/swatch.tsx';
 import type { Choice } from '../types.ts';
@@ -105,5 +105,5 @@ function reportText(host: Host, { isComplete, hosts }: Listing): string {
   if (!isComplete && !hosts.has(member)) return '';
   if (missing === undefined && !isDown(host)) return countText(holders);
   if (holders.length > 0) return `last seen with ${countText(holders)}`;
-  return missing === undefined ? '' : missingText(missing);
+  return missing === undefined ? '' : missingMemberText(missing);
 }

@@ -1,7 +1,7 @@
 /** Shows the holders in a block of this node, or the holder of one address on any node. */
 import type { BlockReport } from '../../src/contract/addresses.ts';
 import type { ClusterAddressDetail } from '../../src/contract/clusterView.ts';
-import { missingText } from '../../src/contract/clusterWords.ts';
+import { missingMemberText } from '../../src/contract/clusterWords.ts';
 import { useAnswer } from '../feed/ask.ts';
 import type { Block } from '../map/scene.ts';
 
@@ -32,7 +32,7 @@ export function OneHolder({ block, address }: { block: Block | undefined; addres
   const detail = useAnswer<ClusterAddressDetail>(path, block?.used);
   if (detail?.owner === undefined) return null;
   const { holder, reserved, restLeftMs, missing } = detail;
-  if (missing) return <p>Holder unknown: {missingText(missing)}.</p>;
+  if (missing) return <p>Holder unknown: {missingMemberText(missing)}.</p>;
   if (!holder && (detail.holdDownLeftMs !== undefined || detail.holdDownExtended))
     return <p>in hold-down</p>;
   if (!holder && detail.keptLeftMs) return <p>kept for its previous holder</p>;

@@ -1,7 +1,7 @@
 /** How full the shown pool is on all nodes, as in `hedgerow pool ls`. */
 import { useEffect, useState } from 'preact/hooks';
 import type { PoolTotals } from '../../src/contract/clusterView.ts';
-import { missingText, totalLabels } from '../../src/contract/clusterWords.ts';
+import { missingMemberText, totalLabels } from '../../src/contract/clusterWords.ts';
 import { listed } from '../../src/support/text.ts';
 import { useAnswer } from '../feed/ask.ts';
 
@@ -29,7 +29,9 @@ export function Totals({ pool, members }: { readonly pool: string; readonly memb
           </li>
         ))}
       </ul>
-      {totals.missing.length > 0 && <p>Unknown: {listed(totals.missing.map(missingText))}.</p>}
+      {totals.missing.length > 0 && (
+        <p>Unknown: {listed(totals.missing.map(missingMemberText))}.</p>
+      )}
     </section>
   );
 }

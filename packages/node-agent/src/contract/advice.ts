@@ -1,13 +1,14 @@
 // Messages that both the agent and the command line give.
 import { silentHeartbeats } from '@hedgerow/core/internal/defaults';
 
-/** Explains why `afterMs` is not a valid `forgetAfterMs`. Undefined if it is valid or not set. */
+/** Explains why `forgetAfterMs` is not a valid `forgetAfterMs`. Undefined if it is valid or not set. */
 export function forgetAfterProblem(
-  afterMs: number | undefined,
+  forgetAfterMs: number | undefined,
   heartbeatMs: number,
 ): string | undefined {
   const minMs = silentHeartbeats * heartbeatMs;
-  if (afterMs === undefined || (afterMs >= minMs && Number.isFinite(afterMs))) return undefined;
+  if (forgetAfterMs === undefined || (forgetAfterMs >= minMs && Number.isFinite(forgetAfterMs)))
+    return undefined;
   return (
     `must be at least ${minMs / 1000}s (${silentHeartbeats} heartbeats): a few lost messages would make a live host look dead. ` +
     'Choose a time that is longer than any reboot or network outage'

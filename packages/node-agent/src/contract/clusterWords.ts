@@ -27,7 +27,7 @@ export const staleText =
   'this host reaches no quorum, so its names of durable=only pools are stale';
 
 /** Says why a member's addresses are unknown, such as `birch did not reply`. */
-export function missingText(missing: MissingMember): string {
+export function missingMemberText(missing: MissingMember): string {
   if (missing.stale) return staleText;
   return `${nameOrId(missing)} ${reasons[missing.reason]}`;
 }

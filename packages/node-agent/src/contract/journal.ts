@@ -46,4 +46,4 @@ export interface JournalEntry {
 }
 
 /** An entry of the event log that has no number and time yet. */
-export type News = Omit<JournalEntry, 'number' | 'time'>;
+export type JournalEvent = Omit<JournalEntry, 'number' | 'time'>;

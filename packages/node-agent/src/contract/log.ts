@@ -6,7 +6,7 @@ export interface Log {
   error(fields: object, message: string): void;
 }
 
-const nothing = (): void => {};
+const noop = (): void => {};
 
 /** A logger that discards everything. */
-export const silent: Log = { debug: nothing, info: nothing, warn: nothing, error: nothing };
+export const silentLog: Log = { debug: noop, info: noop, warn: noop, error: noop };

@@ -4,7 +4,7 @@ import { prefixOf } from '@hedgerow/core/address';
 import { blockPath } from '@hedgerow/core/claims';
 import { maxAppendFileBytes } from '@hedgerow/core/internal/addNotes';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { silent } from '../contract/log.ts';
+import { silentLog } from '../contract/log.ts';
 import { atOnce } from '../support/turns.ts';
 import { auditSteps } from './allocationAudit.ts';
 import { AllocationLog } from './allocationLog.ts';
@@ -19,7 +19,7 @@ function setUp() {
   const [place, queue] = [{ root: boot, boot }, `${boot}/changes`];
   const lines: object[] = [];
   const add = (fields: object): void => void lines.push(fields);
-  const log = new AllocationLog(place, { ...silent, info: add, warn: add });
+  const log = new AllocationLog(place, { ...silentLog, info: add, warn: add });
   atOnce(log.open());
   expect(lines.splice(0)).toEqual([{ code: 'allocation-gap', cause: 'start' }]);
   function drain(...queued: readonly string[]): readonly object[] {

@@ -4,7 +4,7 @@ import type { MemberId } from '@hedgerow/core/crypto';
 import type { SignedRecord } from '@hedgerow/core/entries';
 import { poolProperties } from '@hedgerow/core/internal/pool';
 import type { Pool } from '@hedgerow/core/pool';
-import type { News } from '../../contract/journal.ts';
+import type { JournalEvent } from '../../contract/journal.ts';
 import type { Status } from '../../contract/status.ts';
 import { nameOrId, shortId } from '../../support/text.ts';
 
@@ -12,7 +12,7 @@ import { nameOrId, shortId } from '../../support/text.ts';
 export type MemberNameLookup = (member: MemberId) => string;
 
 /** Journal entries for changes in this node's state, blocks and guardians, and in the membership. */
-export function changesBetween(before: Status | undefined, after: Status): readonly News[] {
+export function changesBetween(before: Status | undefined, after: Status): readonly JournalEvent[] {
   return [
     ...stateEvents(before, after),
     ...(before === undefined
@@ -22,14 +22,14 @@ export function changesBetween(before: Status | undefined, after: Status): reado
   ];
 }
 
-function stateEvents(before: Status | undefined, { state }: Status): readonly News[] {
+function stateEvents(before: Status | undefined, { state }: Status): readonly JournalEvent[] {
   if (before?.state === state) return [];
   const previousText = before === undefined ? '' : ` (was ${before.state})`;
   const level = state === 'isolated' || state === 'quarantined' ? 'warn' : 'info';
   return [{ level, code: 'state', message: `this host is ${state}${previousText}` }];
 }
 
-function blockEvents(before: Status, after: Status): readonly News[] {
+function blockEvents(before: Status, after: Status): readonly JournalEvent[] {
   const open = openBlocks(before);
   const stillOpen = openBlocks(after);
   const opened = [...stillOpen].filter(([key]) => !open.has(key));
@@ -45,7 +45,7 @@ interface Block {
   readonly prefix: string;
 }
 
-function blockEntry(verb: 'opened' | 'closed', { pool, prefix }: Block): News {
+function blockEntry(verb: 'opened' | 'closed', { pool, prefix }: Block): JournalEvent {
   return { level: 'info', code: 'block', message: `${verb} ${prefix} of ${pool}`, pool, prefix };
 }
 
@@ -59,7 +59,7 @@ function openBlocks({ pools }: Status): ReadonlyMap<string, Block> {
   return open;
 }
 
-function memberEvents(before: Status, after: Status): readonly News[] {
+function memberEvents(before: Status, after: Status): readonly JournalEvent[] {
   const oldMembers = currentMemberNames(before);
   const newMembers = currentMemberNames(after);
   const joined = [...newMembers].filter(([member]) => !oldMembers.has(member));
@@ -80,7 +80,7 @@ function memberEvents(before: Status, after: Status): readonly News[] {
   ];
 }
 
-function memberEntry(member: MemberId, message: string): News {
+function memberEntry(member: MemberId, message: string): JournalEvent {
   return { level: 'info', code: 'member', message, member };
 }
 
@@ -96,7 +96,10 @@ function currentMemberNames({ peers }: Status): ReadonlyMap<MemberId, string> {
   );
 }
 
-function guardianEvents(before: Status | undefined, { guardians }: Status): readonly News[] {
+function guardianEvents(
+  before: Status | undefined,
+  { guardians }: Status,
+): readonly JournalEvent[] {
   if (before === undefined || before.guardians.members.join() === guardians.members.join())
     return [];
   const names = guardians.connections.map(nameOrId);
@@ -108,7 +111,7 @@ function guardianEvents(before: Status | undefined, { guardians }: Status): read
 export function transferEvent(
   { body, writer }: SignedRecord,
   nameOf: MemberNameLookup,
-): News | undefined {
+): JournalEvent | undefined {
   const { pool, prefix, owner, kind } = body;
   if (kind !== 'grant' && kind !== 'reclaim') return undefined;
   const from =
@@ -120,7 +123,7 @@ export function transferEvent(
 }
 
 /** The journal entry for a changed pool. It lists all the properties that are set, in command-line syntax. */
-export function poolEvent(pool: Pool): News {
+export function poolEvent(pool: Pool): JournalEvent {
   const { name } = pool;
   const properties = poolProperties.flatMap(({ key, field, format }) =>
     pool[field] === undefined ? [] : format(pool[field]).map((text) => `${key}=${text}`),

@@ -1,13 +1,13 @@
 /** Conditions whose beginning and end the journal reports: unreachable members, waiting codes and alarms. */
 
 import { diagnosticKey } from '@hedgerow/core/internal/diagnostics';
-import type { News } from '../../contract/journal.ts';
+import type { JournalEvent } from '../../contract/journal.ts';
 import type { Status } from '../../contract/status.ts';
 import { shortId } from '../../support/text.ts';
 
 /** A condition that currently holds. */
 export interface Condition {
-  readonly startEvent: News;
+  readonly startEvent: JournalEvent;
   /** The message to log when the condition ends. */
   readonly endMessage: string;
   /** Returns false if `endMessage` would be untrue, as for an unreachable member that was forgotten. Default: true. */
@@ -74,7 +74,7 @@ function docReference({
   code,
   cause,
   runbook,
-}: Status['waiting'][number]): Pick<News, 'diagnostic' | 'cause' | 'runbook'> {
+}: Status['waiting'][number]): Pick<JournalEvent, 'diagnostic' | 'cause' | 'runbook'> {
   return {
     diagnostic: code,
     ...(cause === undefined ? {} : { cause }),

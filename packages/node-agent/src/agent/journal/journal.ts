@@ -4,7 +4,7 @@ import type { MemberId } from '@hedgerow/core/crypto';
 import type { SignedRecord } from '@hedgerow/core/entries';
 import type { Pool } from '@hedgerow/core/pool';
 import { RateLimiter } from '@libp2p/utils';
-import type { EntryCode, JournalEntry, News } from '../../contract/journal.ts';
+import type { EntryCode, JournalEntry, JournalEvent } from '../../contract/journal.ts';
 import type { PeerStatus, Status } from '../../contract/status.ts';
 import {
   changesBetween,
@@ -156,7 +156,7 @@ export class Journal {
   }
 
   /** Adds an entry, within the rate limit of its code. */
-  write(event: News): void {
+  write(event: JournalEvent): void {
     const suffix = this.#applyRateLimit(event.code);
     if (suffix === undefined) return;
     this.#lastEntryNumber += 1;

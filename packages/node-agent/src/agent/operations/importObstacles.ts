@@ -8,7 +8,7 @@ import { maxNames } from '@hedgerow/core/internal/nameLog';
 import { servesZone } from '@hedgerow/core/internal/zones';
 import type { Pool } from '@hedgerow/core/pool';
 import type { ClusterAddress, ClusterViewMethods } from '../../contract/clusterView.ts';
-import { missingText } from '../../contract/clusterWords.ts';
+import { missingMemberText } from '../../contract/clusterWords.ts';
 import type { DurableConflict, DurableImportOptions } from '../../contract/durableFiles.ts';
 import { nameOrId } from '../../support/text.ts';
 import { eachInTurns } from '../../support/turns.ts';
@@ -161,6 +161,6 @@ async function blockGrantObstacle(
   const detail = await agent.showClusterAddress(address);
   if (!detail.ok) return `which cannot be checked: ${detail.error.message}`;
   const { missing, holdDownLeftMs, holdDownExtended } = detail.value;
-  if (missing) return `which cannot be checked: ${missingText(missing)}`;
+  if (missing) return `which cannot be checked: ${missingMemberText(missing)}`;
   return holdDownLeftMs !== undefined || holdDownExtended ? 'which is in hold-down' : undefined;
 }

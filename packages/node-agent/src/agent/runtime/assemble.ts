@@ -10,7 +10,7 @@ import { hasSelfDeparted, isDurableInheritable } from '@hedgerow/core/internal/d
 import type { Pool } from '@hedgerow/core/pool';
 import type { Replica } from '@hedgerow/core/replica';
 import type { AgentEvents, AgentOptions } from '../../contract/agent.ts';
-import { type Log, silent } from '../../contract/log.ts';
+import { type Log, silentLog } from '../../contract/log.ts';
 import { nodeName } from '../../host/machine/told.ts';
 import { areSame, type HostNetwork, OwnForwarding } from '../../host/network/index.ts';
 import { signerOf, verify } from '../../identity/keys/index.ts';
@@ -106,7 +106,7 @@ export async function assembleParts(
 
 function openNode(options: AgentOptions, state: State): Result<StoredNode> {
   const { store, key } = state;
-  const [log, name] = [options.log ?? silent, nodeName(options.name || importedName(state))];
+  const [log, name] = [options.log ?? silentLog, nodeName(options.name || importedName(state))];
   const genesis = storedGenesis(store.identity.genesis, store.identity.network);
   const signatures = withRecentSignatures({ signer: signerOf(key), verify });
   const votes = new CheckedVotes(signatures.verify, store, log);

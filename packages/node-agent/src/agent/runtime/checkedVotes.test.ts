@@ -1,7 +1,7 @@
 import { ok, refuse } from '@hedgerow/core';
 import { fakeSigner, fakeVerify } from '@hedgerow/core/crypto';
 import { expect, it } from 'vitest';
-import { silent } from '../../contract/log.ts';
+import { silentLog } from '../../contract/log.ts';
 import type { Store } from '../../store/index.ts';
 import { CheckedVotes } from './checkedVotes.ts';
 
@@ -29,7 +29,7 @@ function createStore(): { readonly start: () => { votes: CheckedVotes; checked: 
       count += 1;
       return fakeVerify(...vote);
     };
-    return { votes: new CheckedVotes(verify, store, silent), checked: () => count };
+    return { votes: new CheckedVotes(verify, store, silentLog), checked: () => count };
   };
   return { start };
 }
@@ -88,6 +88,6 @@ it('votes are still verified if the store cannot be read or written', () => {
     Store,
     'notes' | 'putNotes'
   >;
-  const checked = new CheckedVotes(fakeVerify, store, silent);
+  const checked = new CheckedVotes(fakeVerify, store, silentLog);
   expect(areTrue(checked)).toBe(true);
 });

@@ -1,6 +1,6 @@
 import { ok, refuse } from '@hedgerow/core';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
-import { silent } from '../../contract/log.ts';
+import { silentLog } from '../../contract/log.ts';
 import type { Store } from '../../store/index.ts';
 import { createDeferredStore } from './storedSet.ts';
 
@@ -23,7 +23,7 @@ function lateStore(answer: Answer = ok(undefined)) {
     writes.push(updates.length);
     return answer;
   };
-  const log = { ...silent, warn: (fields: object) => warnings.push(fields) };
+  const log = { ...silentLog, warn: (fields: object) => warnings.push(fields) };
   const stored: Uint8Array[] = [];
   const late = createDeferredStore({ appendUpdates }, log, (each) => stored.push(each));
   return { late, writes, stored, warnings };

@@ -10,7 +10,7 @@ import {
   currentCut,
 } from '@hedgerow/core/internal/checkpoint';
 import { expect, it, onTestFinished } from 'vitest';
-import { silent } from '../../contract/log.ts';
+import { silentLog } from '../../contract/log.ts';
 import { signerOf, verify } from '../../identity/keys/index.ts';
 import { openState, type Store } from '../../store/index.ts';
 import { initCluster } from '../setup/initCluster.ts';
@@ -33,8 +33,8 @@ it('a set is loaded from its checkpoint and the later entries, compacted or not'
       openReplicatedSet(
         { store: on, signer: signerOf(key), verify },
         genesis,
-        new CheckedVotes(verify, on, silent),
-        silent,
+        new CheckedVotes(verify, on, silentLog),
+        silentLog,
       ),
     ).replica;
   const first = start(store);

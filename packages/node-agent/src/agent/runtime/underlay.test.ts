@@ -1,6 +1,6 @@
 import { ok } from '@hedgerow/core';
 import { beforeEach, describe, expect, test } from 'vitest';
-import { silent } from '../../contract/log.ts';
+import { silentLog } from '../../contract/log.ts';
 import {
   applyState,
   desiredState,
@@ -39,7 +39,7 @@ function startAgent(more: KernelInputs['options'] = {}) {
   };
   const needs = {
     options,
-    log: silent,
+    log: silentLog,
     network: testInputs().network,
     env: { replica: { members, registers: { isGone: () => false } } },
     state: { store, key: { member: 'alder' } },

@@ -4,7 +4,7 @@ import { fakeSigner } from '@hedgerow/core/crypto';
 import { signRevocation } from '@hedgerow/core/entries';
 import { firstEstate } from '@hedgerow/core/estate';
 import { describe, expect, it, vi } from 'vitest';
-import { silent } from '../../contract/log.ts';
+import { silentLog } from '../../contract/log.ts';
 import { updateTransportPeers } from '../runtime/network.ts';
 import type { Parts } from '../runtime/parts.ts';
 import { startReducer } from '../tasks/effects.ts';
@@ -35,7 +35,7 @@ function node(
   const parts = {
     options: { machine: {}, ...options },
     name: 'alder',
-    log: silent,
+    log: silentLog,
     register,
     departures: { forgets: new Map(), leaveState: 'no' },
     failedChecks: new Map(),

@@ -3,7 +3,7 @@ import type { Cidr } from '@hedgerow/core/address';
 import type { Input } from '@hedgerow/core/cluster';
 import { featureLevel } from '@hedgerow/core/internal/levels';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
-import { silent } from '../../contract/log.ts';
+import { silentLog } from '../../contract/log.ts';
 import type { Parts } from '../runtime/parts.ts';
 import { announceAddresses } from './announcing.ts';
 
@@ -25,7 +25,7 @@ function node(options: Partial<Parts['options']> = {}, last?: object) {
   const parts = {
     options,
     name: 'alder',
-    log: silent,
+    log: silentLog,
     env: {
       replica: {
         members: new Map(last === undefined ? [] : [['Ka', last]]),

@@ -17,7 +17,7 @@ import type {
   ClusterAddress,
   ClusterAddressDetail,
 } from '../../contract/clusterView.ts';
-import { missingText, staleText } from '../../contract/clusterWords.ts';
+import { missingMemberText, staleText } from '../../contract/clusterWords.ts';
 import type { DurableList } from '../../contract/durable.ts';
 import { sharedRow } from '../../contract/sharedRows.ts';
 import { matchesName, withLength } from '../../support/addresses.ts';
@@ -57,7 +57,8 @@ const addrLs: CommandSpec = {
       // Fail if the list is incomplete, so that a script cannot mistake it for the whole. With `--json`, also name the
       // missing members on stderr.
       if (context.config.json)
-        for (const each of printable(missing)) context.io.err(`warning: ${missingText(each)}`);
+        for (const each of printable(missing))
+          context.io.err(`warning: ${missingMemberText(each)}`);
       return refuse(alreadyPrinted, 'The list is incomplete.');
     }
     const local = await callAgent(run, 'GET /v1/addresses');
@@ -106,7 +107,7 @@ async function listCluster(run: string, name?: string): Promise<Result<AddressPa
 function clusterText({ addresses, missing }: AddressPage): string {
   return [
     addresses.length === 0 ? 'no addresses found' : addressesText(addresses),
-    ...missing.map((each) => `The list is incomplete: ${missingText(each)}.`),
+    ...missing.map((each) => `The list is incomplete: ${missingMemberText(each)}.`),
   ].join('\n');
 }
 
@@ -255,7 +256,7 @@ function sharedRows(detail: ClusterAddressDetail): readonly (readonly [string, s
     ['pool', `${pool}  durable=only`],
     holder === undefined ? ['allocated to', 'no name'] : ['durable name', holder.pod ?? ''],
     ...obstacleRows(detail),
-    ...(missing === undefined ? [] : [['warning', missingText(missing)] as const]),
+    ...(missing === undefined ? [] : [['warning', missingMemberText(missing)] as const]),
   ];
 }
 
@@ -276,7 +277,7 @@ function allocationText({
 }: ClusterAddressDetail): string {
   if (holder !== undefined)
     return `${holder.network}/${holder.container}, interface ${holder.interface}`;
-  if (missing) return `unknown: ${missingText(missing)}`;
+  if (missing) return `unknown: ${missingMemberText(missing)}`;
   // During a hold-down, do not call the address unused: a container of the forgotten member may still have it.
   if (holdDownLeftMs !== undefined || holdDownExtended) return 'no container of its present owner';
   return owner === undefined || owner.isSelf || reportedBy !== undefined

@@ -10,7 +10,7 @@ import {
 } from '@hedgerow/core/internal/pool';
 import { callAgent } from '../../api/index.ts';
 import type { PoolTotals } from '../../contract/clusterView.ts';
-import { missingText, totalLabels } from '../../contract/clusterWords.ts';
+import { missingMemberText, totalLabels } from '../../contract/clusterWords.ts';
 import type { PoolPlan, PoolRemainder, PoolReport } from '../../contract/pools.ts';
 import type { NodeReport, PinStatus } from '../../contract/status.ts';
 import { familyOf } from '../../support/addresses.ts';
@@ -164,7 +164,7 @@ function totalsLines(pools: readonly ListedPool[]): readonly string[] {
     return group.length > 1 ? [row(`all IPv${family}`, group)] : [];
   });
   const titles = ['POOL', ...columns.map(([, label]) => label.toUpperCase())];
-  const missing = new Set(all.flatMap((each) => each.missing.map(missingText)));
+  const missing = new Set(all.flatMap((each) => each.missing.map(missingMemberText)));
   return [
     '\nAddresses on all hosts:',
     table([titles, ...all.map((each) => row(each.pool, [each])), ...sums]),

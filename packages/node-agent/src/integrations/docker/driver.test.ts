@@ -10,7 +10,7 @@ import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { type Agent, createAgent, initCluster } from '../../agent/index.ts';
 import { type Allocator, openAllocator } from '../../allocator/index.ts';
 import { PreviousNames } from '../../allocator/previous.ts';
-import { silent } from '../../contract/log.ts';
+import { silentLog } from '../../contract/log.ts';
 import { loadAuthorityKey, signerOf } from '../../identity/keys/index.ts';
 import { type Driver, startDriver } from './driver.ts';
 import { type Answer, bodies, callDriver, type FakeEngine, startEngine } from './testing.ts';
@@ -39,7 +39,7 @@ const newMac = (): string => `02:42:0a:00:00:${(++macs).toString(16).padStart(2,
 
 async function start(): Promise<void> {
   const places = { runDir, stateDir, socket, engine: engineSocket };
-  driver = must(await startDriver({ ...places, checkIntervalMs: 20, log: silent }));
+  driver = must(await startDriver({ ...places, checkIntervalMs: 20, log: silentLog }));
 }
 
 beforeAll(async () => {

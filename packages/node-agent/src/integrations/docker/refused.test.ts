@@ -4,7 +4,7 @@ import { createServer } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { silent } from '../../contract/log.ts';
+import { silentLog } from '../../contract/log.ts';
 import { StartLog } from '../restart/startLog.ts';
 import { retryNote, startRefused } from './refused.ts';
 
@@ -15,7 +15,7 @@ const { signal } = new AbortController();
 async function attempt(
   containers: Record<string, Partial<typeof refused>>,
   startError = '',
-  log = new StartLog(silent),
+  log = new StartLog(silentLog),
 ) {
   const home = mkdtempSync(join(tmpdir(), 'hg-refused-'));
   const started: string[] = [];
@@ -100,7 +100,7 @@ it.each([
 
 it('logs which container waits, once for each reason', async () => {
   const warn = vi.fn();
-  const log = new StartLog({ ...silent, warn });
+  const log = new StartLog({ ...silentLog, warn });
   const reasons = [`for 5 s: ${refusal}`, `for 2 min: ${refusal}`, `no quorum (${retryNote})`];
   for (const reason of reasons) await attempt({ web: {} }, reason, log);
   expect(warn.mock.calls.map(([fields]) => fields)).toEqual([

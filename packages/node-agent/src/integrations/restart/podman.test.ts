@@ -1,7 +1,7 @@
 // Which containers are started after a boot, with the answers of Podman 5.4.
 import { must, ok, refuse } from '@hedgerow/core';
 import { expect, it, vi } from 'vitest';
-import { silent } from '../../contract/log.ts';
+import { silentLog } from '../../contract/log.ts';
 import {
   type Exec,
   findWaiting,
@@ -79,7 +79,7 @@ it('a waiting Podman container is not started if the user has stopped, run or re
     container('ran', 'always', { StartedAt: late }),
     container('web'),
   ]);
-  expect(await startWaiting(exec, waiting, new StartLog(silent))).toEqual([]);
+  expect(await startWaiting(exec, waiting, new StartLog(silentLog))).toEqual([]);
   expect(started).toEqual(['web']);
 });
 
@@ -90,7 +90,7 @@ it.each([
 ])('after Podman\'s start error "%s", %i container is left to retry', async (startError, count) => {
   const all = [container('web')];
   expect(
-    await startWaiting(podman(all, { startError }).exec, all, new StartLog(silent)),
+    await startWaiting(podman(all, { startError }).exec, all, new StartLog(silentLog)),
   ).toHaveLength(count);
 });
 
@@ -98,7 +98,7 @@ it('logs once why a container waits', async () => {
   const all = [container('web')];
   const startError = 'netavark: plugin "hedgerow" failed: exit code 1, message: no quorum';
   const warn = vi.fn();
-  const log = new StartLog({ ...silent, warn });
+  const log = new StartLog({ ...silentLog, warn });
   await startWaiting(podman(all, { startError }).exec, all, log);
   await startWaiting(podman(all, { startError }).exec, all, log);
   expect(warn.mock.calls.map(([fields]) => fields)).toEqual([

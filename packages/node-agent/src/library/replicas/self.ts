@@ -2,7 +2,7 @@
 import { hkdfSync, randomUUID } from 'node:crypto';
 import { ok, type Result } from '@hedgerow/core';
 import type { AgentOptions } from '../../contract/agent.ts';
-import { type Log, silent } from '../../contract/log.ts';
+import { type Log, silentLog } from '../../contract/log.ts';
 import type { PollKeys } from '../../transport/types.ts';
 import type { Running } from '../startMember.ts';
 import type { ReplicaList } from './list.ts';
@@ -34,7 +34,7 @@ export function createSelf(options: AgentOptions, { entries, secret }: ReplicaLi
     keys: { psk: derive('psk'), mac: derive('mac') },
     start: randomUUID(),
     notes: notes.value,
-    log: options.log ?? silent,
+    log: options.log ?? silentLog,
     member: '',
   });
 }
