@@ -54,7 +54,7 @@ async function measureRound(size: number): Promise<string> {
     members,
     holdings: undefined,
     tunnelAddresses: ['10.255.0.1'],
-    hopTo: (member, announcement) => hops.choose(member, announcement, localHost),
+    chooseHop: (member, announcement) => hops.choose(member, announcement, localHost),
   });
   const [beganMs, before] = [performance.now(), processes];
   const { failures, refusedRoutes } = await applyState(desiredState(inputs));

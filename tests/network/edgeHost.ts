@@ -5,7 +5,7 @@ import {
   hostNetworks,
   type KernelAccess,
   type KernelInputs,
-  thisKernel,
+  realKernel,
 } from '../../packages/node-agent/src/host/network/index.ts';
 import { testInputs, testPools } from '../../packages/node-agent/src/host/network/testKernel.ts';
 import type { Cleanup } from '../support/cleanup.ts';
@@ -49,11 +49,11 @@ export async function createEdgeHost(cleanup: Cleanup): Promise<EdgeHost> {
   const host = await add();
   await shellIn(host, forward);
   const run: KernelAccess['run'] = (program, args, input) =>
-    thisKernel.run('nsenter', [`--net=${host.path}`, program, ...args], input);
+    realKernel.run('nsenter', [`--net=${host.path}`, program, ...args], input);
   const readIp: KernelAccess['readIp'] = (args, input) => run('ip', args, input);
   return {
     ...host,
-    kernel: { ...thisKernel, run, readIp, readFile: () => '' },
+    kernel: { ...realKernel, run, readIp, readFile: () => '' },
     async attach(link, four, six, last = 2) {
       const other = await add();
       const port = link.startsWith('br-') ? `port${count}` : link;

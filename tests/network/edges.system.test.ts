@@ -13,7 +13,7 @@ import {
   desiredState,
   type KernelAccess,
   type KernelInputs,
-  throughTunnel,
+  tunnelRouteBuilder,
 } from '../../packages/node-agent/src/host/network/index.ts';
 import { testInputs, testPools } from '../../packages/node-agent/src/host/network/testKernel.ts';
 import { createCleanup } from '../support/cleanup.ts';
@@ -138,7 +138,7 @@ describe.skipIf(requires(needs))("the agent's firewall rules", () => {
   });
 
   describe('with a tunnel to the peer birch', () => {
-    const route = throughTunnel(testInputs().network);
+    const route = tunnelRouteBuilder(testInputs().network);
     const probeRoutes = ['10.0.128.0/24', 'fd00:a::8000/120'].map((prefix) =>
       route(prefix, 'birch', '192.0.2.2'),
     );

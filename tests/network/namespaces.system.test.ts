@@ -5,12 +5,12 @@ import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';
 import { type RunPlace, runPlace } from '@hedgerow/core/claims';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { addressesHere } from '../../packages/node-agent/src/host/leaks/addressesHere.ts';
+import { liveAddressPaths } from '../../packages/node-agent/src/host/leaks/addressesHere.ts';
 import { machineNamespaces } from '../../packages/node-agent/src/host/leaks/namespaces.ts';
 import {
-  inSandboxes,
+  addressesInSandboxes,
   mountedSandboxes,
-  noteSandboxes,
+  recordSandboxes,
 } from '../../packages/node-agent/src/host/leaks/sandboxes.ts';
 import { createCleanup } from '../support/cleanup.ts';
 import { requires } from '../support/requires.ts';
@@ -30,7 +30,7 @@ describe.skipIf(requires({ root: true, netns: true, binaries: ['ip'] }))('a cont
     await mustRun('ip', ['-n', 'pod', '-batch', '-'], { input });
     inode = machineNamespaces.inodeAt('/run/netns/pod') ?? '';
     place = runPlace(createHome(cleanup), 'b00701d0') as RunPlace;
-    noteSandboxes(place, four, await mountedSandboxes());
+    recordSandboxes(place, four, await mountedSandboxes());
   });
   afterEach(async () => {
     vi.restoreAllMocks();
@@ -39,10 +39,11 @@ describe.skipIf(requires({ root: true, netns: true, binaries: ['ip'] }))('a cont
   });
 
   const removeName = () => run('ip', ['netns', 'delete', 'pod']);
-  const isNoted = async (): Promise<boolean> => (await inSandboxes(place, [four])).has(four);
+  const isNoted = async (): Promise<boolean> =>
+    (await addressesInSandboxes(place, [four])).has(four);
 
   async function expectSeen(): Promise<void> {
-    const here = await addressesHere();
+    const here = await liveAddressPaths();
     expect(here.ok && [...here.value.keys()]).toEqual(expect.arrayContaining([four, six]));
     expect(await machineNamespaces.inUse()).toContain(inode);
     expect(await isNoted()).toBe(true);
@@ -63,7 +64,7 @@ describe.skipIf(requires({ root: true, netns: true, binaries: ['ip'] }))('a cont
 
   it('is no longer detected after its namespace has ended', async () => {
     await removeName();
-    expect(await addressesHere()).toEqual({ ok: true, value: new Map() });
+    expect(await liveAddressPaths()).toEqual({ ok: true, value: new Map() });
     expect(await isNoted()).toBe(false);
   });
 

@@ -13,7 +13,7 @@ import {
   type KernelAccess,
   type KernelState,
   type Outcome,
-  thisKernel,
+  realKernel,
 } from '../../packages/node-agent/src/host/network/index.ts';
 import { testInputs, testPools } from '../../packages/node-agent/src/host/network/testKernel.ts';
 import { type Cleanup, createCleanup } from '../support/cleanup.ts';
@@ -67,9 +67,9 @@ describe.skipIf(requires(needs))('the firewall rules', { timeout: 120_000 }, () 
   let host: Namespace;
   let file: string;
   const kernel: KernelAccess = {
-    ...thisKernel,
+    ...realKernel,
     run: (program, args, input) =>
-      thisKernel.run('nsenter', [`--net=${host.path}`, program, ...args], input),
+      realKernel.run('nsenter', [`--net=${host.path}`, program, ...args], input),
     readFile: () => '',
   };
   const sh = (script: string): Promise<string> => shellIn(host, script);
@@ -202,7 +202,7 @@ describe.skipIf(requires(needs))('the firewall rules', { timeout: 120_000 }, () 
   it("of 0.3.0 make a saved ruleset unloadable, which doctor's command repairs", async () => {
     const files = {
       read: (path: string) =>
-        path === '/etc/nftables.conf' ? `include "${file}*"` : thisKernel.readFile(path),
+        path === '/etc/nftables.conf' ? `include "${file}*"` : realKernel.readFile(path),
       list: () => ['saved'],
     };
     const masquerade = '-m addrtype --dst-type UNICAST -j MASQUERADE';

@@ -61,7 +61,7 @@ describe.skipIf(requires(needs))('the kernel state', () => {
     db = await host.attach('br-b', '10.8.0', 'fd00:b');
     for (const address of birch.addresses) await sh(`ip route add default via ${address}`);
     await round(old);
-    const route = current.throughTunnel((await host.inputs()).network)('', 'birch', '');
+    const route = current.tunnelRouteBuilder((await host.inputs()).network)('', 'birch', '');
     const mac = (await sh(`cat /sys/class/net/${device}/address`)).trim();
     await shellIn(
       birch,

@@ -3,7 +3,7 @@
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest';
 import {
   type KernelAccess,
-  thisKernel,
+  realKernel,
 } from '../../packages/node-agent/src/host/network/kernel/access.ts';
 import type { RouteProblem } from '../../packages/node-agent/src/host/network/kernel/repair.ts';
 import { runIp } from '../../packages/node-agent/src/host/network/kernel/runIp.ts';
@@ -37,7 +37,7 @@ describe.skipIf(blocked)('host-gw routes', () => {
   async function reconcile(): Promise<void> {
     const readIp = (args: readonly string[], input = '') =>
       runIp(['-n', host.name, ...args], input);
-    const kernel: KernelAccess = { ...thisKernel, readIp, run: (_ip, ...rest) => readIp(...rest) };
+    const kernel: KernelAccess = { ...realKernel, readIp, run: (_ip, ...rest) => readIp(...rest) };
     const [repair] = await planRoutes(kernel, ['10.0.0.0/8', 'fd00::/8'], wanted);
     problems = (await repair?.apply()) ?? [];
   }

@@ -6,7 +6,7 @@ import {
   desiredState,
   type KernelAccess,
   type Outcome,
-  thisKernel,
+  realKernel,
 } from '../../packages/node-agent/src/host/network/index.ts';
 import { testInputs, testPools } from '../../packages/node-agent/src/host/network/testKernel.ts';
 import { layBaseSystem } from '../../scripts/package/contents/baseSystem.ts';
@@ -41,9 +41,9 @@ describe.skipIf(requires({ root: true, netns: true, binaries }))('the image', ()
     for (const path of ['/proc/self/net/ip_tables_names', '/proc/self/net/ip6_tables_names'])
       files.set(path, await shellIn(node, `cat ${path} || :`));
     const kernel: KernelAccess = {
-      ...thisKernel,
+      ...realKernel,
       run: (program, args, input) =>
-        thisKernel.run(
+        realKernel.run(
           'nsenter',
           [...enter, 'setpriv', rights, 'chroot', root, program, ...args],
           input,

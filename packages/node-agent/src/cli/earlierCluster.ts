@@ -8,7 +8,7 @@ import { type Address, contains, formatAddress, prefixOf } from '@hedgerow/core/
 import { listAttachments, ownerText, podOf, readAgentFile, runPlace } from '@hedgerow/core/claims';
 import type { Pool } from '@hedgerow/core/pool';
 import type { Command } from 'commander';
-import { addressesSeen, machineNamespaces, namespaceState } from '../host/leaks/index.ts';
+import { machineNamespaces, namespaceState, scanAddresses } from '../host/leaks/index.ts';
 import { decodeToken } from '../identity/token/index.ts';
 import { nodeFiles, readBootId } from '../rundir/index.ts';
 import { checkUnused } from '../store/index.ts';
@@ -83,7 +83,7 @@ export function checkBeforeJoin({ config, command }: CheckContext, token: string
 export async function liveAddressWarnings(all: readonly Pool[]): Promise<readonly string[]> {
   const pools = all.filter((pool) => !pool.durable);
   if (pools.length === 0) return [];
-  const { addresses, unseen } = await addressesSeen();
+  const { addresses, unseen } = await scanAddresses();
   const live = addresses.map(({ address, path }) => ({ address, holder: path ?? 'a container' }));
   const warnings = pools.flatMap((pool) => {
     const overlapping = insidePools(live, [pool]);

@@ -2,7 +2,7 @@
 import type { Result } from '@hedgerow/core';
 import type { Pool } from '@hedgerow/core/pool';
 import { createInvitation, makeToken } from '../agent/operations/tokens.ts';
-import { tokenDialOf } from '../host/machine/told.ts';
+import { tokenDialAddresses } from '../host/machine/told.ts';
 import { type TokenWish, tokenText } from '../identity/token/index.ts';
 import { openState } from '../store/index.ts';
 import type { Config } from './config/index.ts';
@@ -24,7 +24,7 @@ export function firstToken(
   const { store } = state.value;
   try {
     const hosts = nodeAddress.length > 0 ? nodeAddress : undefined;
-    const dial = tokenDialOf({ advertise, listen }, pools, hosts);
+    const dial = tokenDialAddresses({ advertise, listen }, pools, hosts);
     const prepared = createInvitation(state.value, options, nowMs);
     if (isDiscarded) return tokenText({ psk: store.identity.psk, dial, ...prepared });
     return makeToken(state.value, dial, prepared);

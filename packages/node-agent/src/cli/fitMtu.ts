@@ -1,5 +1,5 @@
 /** Gives a CNI network the MTU of a tunnel that does not exist yet. A pod with a larger one loses its first large datagram. */
-import { routeModeOf, thisKernel } from '../host/network/index.ts';
+import { realKernel, routeModeOf } from '../host/network/index.ts';
 import { showRows } from '../host/network/kernel/access.ts';
 import { defaultMtu, type LinkRow, mtuOf } from '../host/network/tunnel/device.ts';
 import { outerFamily } from '../host/network/tunnel/endpoint.ts';
@@ -36,7 +36,7 @@ export async function fitMtu(
   warn: (line: string) => void,
 ): Promise<Uint8Array> {
   if (!routeModeOf(options).hasTunnel) return contents;
-  const links = await showRows<LinkRow>(thisKernel, 'ip address show').catch(() => {
+  const links = await showRows<LinkRow>(realKernel, 'ip address show').catch(() => {
     warn(
       `warning: "ip address show" failed, so --fit-mtu assumes an uplink of ${defaultMtu} bytes`,
     );

@@ -96,10 +96,12 @@ export async function hostWarnings(
 ): Promise<readonly string[]> {
   const pools = all.filter((pool) => !pool.durable);
   if (pools.length === 0) return [];
-  const { hostRoutes, neighbourhood, overlapWarnings } = await import('../host/network/index.ts');
+  const { hostRoutes, readLocalNetwork, overlapWarnings } = await import(
+    '../host/network/index.ts'
+  );
   try {
     const migrating = areMigrating ? pools.map(({ name }) => name) : [];
-    return overlapWarnings(pools, await neighbourhood(), await hostRoutes(), migrating).map(
+    return overlapWarnings(pools, await readLocalNetwork(), await hostRoutes(), migrating).map(
       warningText,
     );
   } catch (error) {

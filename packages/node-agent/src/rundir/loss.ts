@@ -28,7 +28,7 @@ import {
   unmarkedBlocks,
 } from '@hedgerow/core/claims';
 import type { LossReport, LostBlock } from '../contract/addresses.ts';
-import type { AddressesSeen, Namespaces } from '../host/leaks/index.ts';
+import type { AddressScan, Namespaces } from '../host/leaks/index.ts';
 import { single } from '../support/addresses.ts';
 import { type BlockContext, type BlockRef, lossOf } from './blocks.ts';
 
@@ -37,7 +37,7 @@ export interface LossOptions {
   readonly context: BlockContext;
   readonly namespaces: Pick<Namespaces, 'inodeAt'>;
   /** Lists the addresses that are live in other network namespaces. */
-  readonly inUse: () => Promise<AddressesSeen>;
+  readonly inUse: () => Promise<AddressScan>;
   /** The blocks that should be open on this node. They may be lost even if they have no note. */
   readonly known: () => readonly BlockRef[];
   /** Called with the lost blocks once the operator's acceptance of their loss is stored. */
@@ -165,7 +165,7 @@ export function acceptLost(context: BlockContext, lost: readonly LostBlock[]): R
 function liveIn(
   { context, namespaces }: LossOptions,
   lost: readonly LostBlock[],
-  { addresses }: AddressesSeen,
+  { addresses }: AddressScan,
 ): string | undefined {
   const has = (address: Address): boolean =>
     lost.some(({ prefix }) => contains(prefixOf(prefix), address));

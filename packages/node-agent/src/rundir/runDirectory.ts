@@ -16,7 +16,7 @@ import { type Diagnostic, waiting } from '@hedgerow/core/internal/diagnostics';
 import { type BlockStock, countFreeByBlock } from '@hedgerow/core/internal/noSpace';
 import type { Pool } from '@hedgerow/core/pool';
 import type { GcReport } from '../contract/addresses.ts';
-import { addressesSeen, machineNamespaces, type Namespaces } from '../host/leaks/index.ts';
+import { machineNamespaces, type Namespaces, scanAddresses } from '../host/leaks/index.ts';
 import { detach } from '../support/bugs.ts';
 import { oncePerTurn } from '../support/turns.ts';
 import { type NoteStore, readBlockNotes } from './blockNotes.ts';
@@ -73,7 +73,7 @@ export interface RunDirectoryOptions
   readonly onScan?: () => Promise<void>;
   /** Inspects network namespaces. The default inspects those of this machine. */
   readonly namespaces?: Namespaces;
-  /** Lists the addresses that are live in other namespaces. Default: `addressesSeen`. */
+  /** Lists the addresses that are live in other namespaces. Default: `scanAddresses`. */
   readonly inUse?: LossOptions['inUse'];
   /** Reads a monotonic clock. */
   readonly nowMs?: () => number;
@@ -249,7 +249,7 @@ function createFreeCounter({ files, place, wallMs }: BlockContext): RunDirectory
 }
 
 function lossOf(
-  { namespaces = machineNamespaces, inUse = addressesSeen }: RunDirectoryOptions,
+  { namespaces = machineNamespaces, inUse = scanAddresses }: RunDirectoryOptions,
   context: BlockContext,
   keeper: BlockKeeper,
   upkeep: Upkeep,

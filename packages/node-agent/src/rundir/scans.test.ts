@@ -87,7 +87,7 @@ test('a cooldown that begins during a long sweep is not ended by it', async () =
     () => {
       if (isDeleted) return;
       isDeleted = true;
-      machine.pass(60_000);
+      machine.advanceClock(60_000);
       machine.del('c0');
     },
   );

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { ok, type Result, refuse } from '@hedgerow/core';
 import type { Files } from '@hedgerow/core/claims';
 import type { Pool } from '@hedgerow/core/pool';
-import type { AddressesSeen, Namespaces } from '../host/leaks/index.ts';
+import type { AddressScan, Namespaces } from '../host/leaks/index.ts';
 import type { NoteStore } from './blockNotes.ts';
 import { nodeFiles } from './nodeFiles.ts';
 import { createRunDirectory, type RunDirectory, type RunEvent } from './runDirectory.ts';
@@ -68,7 +68,7 @@ export interface Over {
   readonly uptimeSeconds?: () => number;
   readonly pools?: readonly Pool[];
   readonly namespaces?: Namespaces;
-  readonly inUse?: () => Promise<AddressesSeen>;
+  readonly inUse?: () => Promise<AddressScan>;
   readonly onTrouble?: (problem: string) => void;
 }
 

@@ -12,7 +12,7 @@ import type { MemberId } from '@hedgerow/core/crypto';
 import { encodeEntry, type MembershipEntry, signAdmission } from '@hedgerow/core/entries';
 import { isRetired } from '@hedgerow/core/internal/checkpoint';
 import type { Log } from '../../contract/log.ts';
-import { withMember } from '../../host/machine/told.ts';
+import { withMemberId } from '../../host/machine/told.ts';
 import { loadAuthorityKey, seedOf, signerOf, verify } from '../../identity/keys/index.ts';
 import {
   type Invitation,
@@ -161,7 +161,7 @@ function redirectToSponsors({ env }: JoinContext, { role, uses }: Invitation): J
       (uses === undefined || uses.counter === member),
   );
   const dial = sponsors.flatMap(({ member, dial: addresses }) =>
-    addresses.map((address) => withMember(address, member)),
+    addresses.map((address) => withMemberId(address, member)),
   );
   return { kind: 'elsewhere', dial: dial.slice(0, maxRedirectAddresses) };
 }

@@ -14,7 +14,7 @@ import {
 import { encode } from 'cborg';
 import * as z from 'zod';
 import type { MigrationStep } from '../../contract/migrations.ts';
-import { addressesSeen } from '../../host/leaks/index.ts';
+import { scanAddresses } from '../../host/leaks/index.ts';
 import { listed } from '../../support/text.ts';
 import { outdatedMembers } from '../admission/levels.ts';
 import type { Parts } from '../runtime/parts.ts';
@@ -159,7 +159,7 @@ export async function answerScanRequest(parts: Parts): Promise<Uint8Array> {
 async function scanForOrphans(parts: Parts): Promise<Answer> {
   const pools = [...(parts.shell.state.fences?.keys() ?? [])];
   const [{ unseen: inspectionProblem = '' }, ...found] = await Promise.all([
-    addressesSeen(),
+    scanAddresses(),
     ...pools.map((pool) => holdOrphans(parts, pool)),
   ]);
   await parts.tasks.kernel.check();

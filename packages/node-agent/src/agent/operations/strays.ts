@@ -11,7 +11,7 @@ import {
   stageOf,
   subtractPrefixes,
 } from '@hedgerow/core/internal/fence';
-import { addressesSeen } from '../../host/leaks/index.ts';
+import { scanAddresses } from '../../host/leaks/index.ts';
 import { single } from '../../support/addresses.ts';
 import { addressLocation } from '../runtime/assemble.ts';
 import type { Parts } from '../runtime/parts.ts';
@@ -107,7 +107,7 @@ async function findOrphans(
 ): Promise<readonly Prefix[]> {
   const pool = parts.pools.find((each) => each.name === name);
   if (range.length === 0 || pool === undefined) return [];
-  const { addresses } = await addressesSeen();
+  const { addresses } = await scanAddresses();
   const { fences, member } = parts.shell.state;
   const held = fences?.get(name)?.held.get(member) ?? [];
   const known = [...held, ...(pool.exclude ?? []).map(prefixOf)];

@@ -4,7 +4,7 @@ import type { MemberId } from '@hedgerow/core/crypto';
 import type { Role } from '@hedgerow/core/entries';
 import { isRetired } from '@hedgerow/core/internal/checkpoint';
 import type { Prepared, TokenMethods, TokenReport } from '../../contract/tokens.ts';
-import { tokenDialOf, withMember } from '../../host/machine/told.ts';
+import { tokenDialAddresses, withMemberId } from '../../host/machine/told.ts';
 import { createKey, seedOf, signerOf } from '../../identity/keys/index.ts';
 import {
   decodeInvitation,
@@ -71,7 +71,7 @@ function otherSponsorAddresses(parts: Parts, role: Role | undefined): readonly s
   );
   const addresses = sponsors.flatMap((member) => {
     const [address] = env.replica.members.get(member)?.dial ?? [];
-    return address === undefined ? [] : [withMember(address, member)];
+    return address === undefined ? [] : [withMemberId(address, member)];
   });
   return addresses.slice(0, maxOtherSponsors);
 }
@@ -191,8 +191,10 @@ function ownDialAddresses({ state, transport, options, env }: Parts): readonly s
     listen: listenAddresses(options),
     listening: transport.addresses(),
   };
-  const addresses = tokenDialOf(endpoints, containerPools({ env }));
-  return advertise.length > 0 ? addresses : addresses.map((at) => withMember(at, state.key.member));
+  const addresses = tokenDialAddresses(endpoints, containerPools({ env }));
+  return advertise.length > 0
+    ? addresses
+    : addresses.map((at) => withMemberId(at, state.key.member));
 }
 
 /** See `Agent.tokens`. */

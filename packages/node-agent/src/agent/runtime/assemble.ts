@@ -12,7 +12,7 @@ import type { Replica } from '@hedgerow/core/replica';
 import type { AgentEvents, AgentOptions } from '../../contract/agent.ts';
 import { type Log, silentLog } from '../../contract/log.ts';
 import { nodeName } from '../../host/machine/told.ts';
-import { areSame, type HostNetwork, OwnForwarding } from '../../host/network/index.ts';
+import { areSameNetworks, type HostNetwork, OwnForwarding } from '../../host/network/index.ts';
 import { signerOf, verify } from '../../identity/keys/index.ts';
 import {
   type AddressPlace,
@@ -74,7 +74,7 @@ export async function assembleParts(
   const transport = await openTransport({ ...node, ...access }, () => parts);
   const { network } = state.store.identity;
   const onNetworks = (networks: readonly HostNetwork[]): void => {
-    if (!areSame(networks, parts.findings.localNetwork.networks)) tasks.host.check();
+    if (!areSameNetworks(networks, parts.findings.localNetwork.networks)) tasks.host.check();
   };
   const parts: Parts = {
     ...node,

@@ -15,10 +15,10 @@ import type { Log } from '../../contract/log.ts';
 import type { ForeignStatus } from '../../contract/status.ts';
 import { formatMachines, type Machine, parseMachines } from '../../host/lan/index.ts';
 import {
-  type Neighbourhood,
-  neighbourhood,
+  type LocalNetwork,
+  readLocalNetwork,
   tunnelDevice,
-  withNewest,
+  withCurrentAddresses,
 } from '../../host/network/index.ts';
 import { noBootId } from '../../rundir/index.ts';
 import type { State } from '../../store/index.ts';
@@ -29,7 +29,7 @@ const heldNote = 'held-addresses';
 /** What this node knows about its host. */
 interface HostFindings {
   /** The networks, addresses and routers of this host. */
-  readonly localNetwork: Neighbourhood;
+  readonly localNetwork: LocalNetwork;
   /** The addresses of this host: those of `near`, and any that `readAddresses` last found besides. */
   readonly addresses: readonly Address[];
   /** The foreign machines that answer for addresses of this node. */
@@ -44,7 +44,7 @@ interface HostFindings {
 export interface FindingsStore extends HostFindings {
   /** Reads the addresses of this host's interfaces, without starting a program. */
   readAddresses(): void;
-  setLocalNetwork(near: Neighbourhood): void;
+  setLocalNetwork(near: LocalNetwork): void;
   setForeign(foreign: ForeignMachines): void;
   setHeld(held: readonly HeldAddress[]): void;
 }
@@ -52,18 +52,18 @@ export interface FindingsStore extends HostFindings {
 /** Inspects the host's networks, and loads the held addresses and foreign machines that the previous start stored. */
 export async function openFindings(state: State, log: Log, bootId: string): Promise<FindingsStore> {
   const tunnel = tunnelDevice(state.store.identity.network);
-  const unknown: Neighbourhood = { networks: [], addresses: [], routers: [], tunnel };
+  const unknown: LocalNetwork = { networks: [], addresses: [], routers: [], tunnel };
   const localNetwork =
-    bootId === noBootId ? unknown : await neighbourhood(tunnel).catch(() => unknown);
+    bootId === noBootId ? unknown : await readLocalNetwork(tunnel).catch(() => unknown);
   const findings = {
     localNetwork,
     addresses: localNetwork.addresses,
     foreign: loadForeign(state, log),
     held: loadHeld(state, log, bootId),
     readAddresses(): void {
-      findings.addresses = withNewest(findings.localNetwork).addresses;
+      findings.addresses = withCurrentAddresses(findings.localNetwork).addresses;
     },
-    setLocalNetwork(found: Neighbourhood): void {
+    setLocalNetwork(found: LocalNetwork): void {
       findings.localNetwork = found;
     },
     setForeign(found: ForeignMachines): void {

@@ -32,11 +32,11 @@ import {
   type Route,
   type RouteProblem,
   readClosedBridges,
+  realKernel,
   repairedParts,
   routeModeOf,
   routeProblems,
   scriptState,
-  thisKernel,
   unmanagedState,
   watchClosedBridges,
   withDriverBridges,
@@ -118,7 +118,7 @@ class Routing implements Routes {
     const port = options.tunnelPort ?? defaultTunnelPort;
     this.#sessions =
       pair &&
-      new WireguardSessions({ network, self: key.member, port, key: pair.publicKey }, thisKernel);
+      new WireguardSessions({ network, self: key.member, port, key: pair.publicKey }, realKernel);
     this.tunnel = hasTunnel ? new TunnelTracker(deps, this.#underlay, this.#sessions) : undefined;
     this.#bridgeWatch = watchClosedBridges(deps.options.stateDir, () => this.update());
     let onFirewall: () => void;
@@ -126,7 +126,7 @@ class Routing implements Routes {
       onFirewall = resolve;
     });
     this.#loop = new KernelLoop({
-      kernel: { ...thisKernel, tunnelSecret: pair?.privateKey, ownTables: new Map() },
+      kernel: { ...realKernel, tunnelSecret: pair?.privateKey, ownTables: new Map() },
       watch: watchKernelEvents,
       periodMs: Math.min(30_000, 6 * deps.shell.state.tuning.heartbeatMs),
       desired: () => this.#desiredState(),

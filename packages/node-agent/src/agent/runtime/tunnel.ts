@@ -5,8 +5,8 @@ import {
   type KernelState,
   type Outcome,
   type Route,
-  throughTunnel,
   tunnelDevice,
+  tunnelRouteBuilder,
 } from '../../host/network/index.ts';
 import type { StoredNode, Tunnel } from './parts.ts';
 import type { Underlay } from './underlay.ts';
@@ -58,7 +58,7 @@ export class TunnelTracker implements Tunnel {
       throw new Error(
         `only one of this host and the former owner of ${prefix} has routes: wireguard`,
       );
-    this.#router ??= throughTunnel(this.#network, this.#state?.routes);
+    this.#router ??= tunnelRouteBuilder(this.#network, this.#state?.routes);
     const route = this.#router(prefix, member, host);
     return key && route.tunnel ? { ...route, tunnel: { ...route.tunnel, key } } : route;
   }

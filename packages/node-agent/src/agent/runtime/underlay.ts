@@ -10,8 +10,8 @@ import {
   createNextHops,
   type HostNetwork,
   type KernelInputs,
+  realKernel,
   routeModeOf,
-  thisKernel,
 } from '../../host/network/index.ts';
 import type { KernelAccess } from '../../host/network/kernel/access.ts';
 import type { NextHops } from '../../host/network/routes/nextHop.ts';
@@ -71,7 +71,7 @@ export class Underlay {
   #storedJson: string;
   #mustAdopt: boolean;
 
-  constructor(deps: Dependencies, kernel: KernelAccess = thisKernel) {
+  constructor(deps: Dependencies, kernel: KernelAccess = realKernel) {
     this.#kernel = kernel;
     this.#deps = deps;
     this.#hasTunnel = routeModeOf(deps.options).hasTunnel;
@@ -95,12 +95,12 @@ export class Underlay {
   async inputs(
     networks: readonly HostNetwork[],
     hostAddresses: readonly string[],
-  ): Promise<Pick<KernelInputs, 'hopTo' | 'vpn' | 'tunnelFamily'>> {
+  ): Promise<Pick<KernelInputs, 'chooseHop' | 'vpn' | 'tunnelFamily'>> {
     const { env, transport } = this.#deps;
     if (this.#mustAdopt) await this.#adoptFromKernel();
     this.#interfaces = await hostInterfaces(this.#kernel.readIp);
     const isInVpn = await vpnDestinations(this.#kernel.readIp, this.#interfaces, this.#vpn);
-    this.#hops.keep(env.replica.members);
+    this.#hops.retainMembers(env.replica.members);
     this.#endpoints.clear();
     const workingAddresses = this.#hops.remembered().map(({ address }) => address);
     if (this.#hasTunnel)
@@ -111,7 +111,7 @@ export class Underlay {
     return {
       vpn: this.#vpn,
       tunnelFamily: this.#family,
-      hopTo: (member, announced) => {
+      chooseHop: (member, announced) => {
         const candidates = this.#avoidVpn(member, this.#candidates(member, announced), isInVpn);
         const hop = this.#hops.choose(member, candidates, localContext);
         if (hop !== undefined) this.#endpoints.set(member, hop);

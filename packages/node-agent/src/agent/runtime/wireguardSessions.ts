@@ -3,7 +3,7 @@ import { createSocket } from 'node:dgram';
 import type { NodeState } from '@hedgerow/core/cluster';
 import { isClone, isUnconfirmedCopy } from '@hedgerow/core/internal/copies';
 import { type KernelAccess, type KernelInputs, tunnelDevice } from '../../host/network/index.ts';
-import { carrierOf, innerPort, linkLocalOf } from '../../host/network/tunnel/carrier.ts';
+import { innerPort, linkLocalOf, wireguardDeviceName } from '../../host/network/tunnel/carrier.ts';
 import { macOf } from '../../host/network/tunnel/device.ts';
 import {
   type ListedPeer,
@@ -56,7 +56,7 @@ export class WireguardSessions {
     this.key = settings.key;
     this.#settings = settings;
     this.#kernel = kernel;
-    this.#device = carrierOf(tunnelDevice(settings.network));
+    this.#device = wireguardDeviceName(tunnelDevice(settings.network));
   }
 
   /**

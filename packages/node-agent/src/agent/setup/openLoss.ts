@@ -2,7 +2,7 @@
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { defaultRestMs, defaultRunDir, openPlace, runPlace } from '@hedgerow/core/claims';
 import type { AgentOptions } from '../../contract/agent.ts';
-import { addressesSeen, machineNamespaces } from '../../host/leaks/index.ts';
+import { machineNamespaces, scanAddresses } from '../../host/leaks/index.ts';
 import {
   createLoss,
   type Loss,
@@ -64,7 +64,7 @@ function createLossFromState(
         wallMs: Date.now,
       },
       namespaces: machineNamespaces,
-      inUse: addressesSeen,
+      inUse: scanAddresses,
       known: () => holdings.filter(({ use }) => use === 'committed'),
       // There is no agent to notify. The next start reads the acceptance from the notes.
       onAccepted: () => undefined,

@@ -6,7 +6,7 @@ import { maxOfflineBlocks } from '@hedgerow/core/internal/defaults';
 import { bindingsShape } from '@hedgerow/core/internal/names';
 import * as z from 'zod';
 import type { MachineIds } from '../../contract/agent.ts';
-import { readMachine } from '../../host/machine/machine.ts';
+import { readMachineIds } from '../../host/machine/machine.ts';
 import { loadClones, repeatedOverrides, type Store } from '../../store/index.ts';
 import { recordCheckFailure } from '../runtime/findings.ts';
 import type { Parts } from '../runtime/parts.ts';
@@ -19,7 +19,7 @@ export type StartInput = Extract<Input, { type: 'start' }>;
  */
 export function buildStartInput(parts: Parts): Result<StartInput> {
   const { options, register, state } = parts;
-  const { alone = false, machine = readMachine() } = options;
+  const { alone = false, machine = readMachineIds() } = options;
   // Accept changed machine ids on a node that has neither containers nor ranges, because it may move to another machine
   // with its volume. The node still stores the ids, because it may gain a pool for containers while it runs.
   const adopt = options.adopt === true || (parts.pools.length === 0 && !parts.ranges);

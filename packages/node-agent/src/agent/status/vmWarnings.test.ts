@@ -10,7 +10,7 @@ const launcher = 'lab/virt-launcher-db-x7k2p';
 
 function claim(pod: string, ifname = 'pod16477688c0e', network = 'lan'): NamedClaim {
   const attachment = { network, containerId: 'c1', ifname };
-  return { attachment, claim: '', netns: '', pool: 'lan', madeMs: 0, pod };
+  return { attachment, claim: '', netns: '', pool: 'lan', createdAtMs: 0, pod };
 }
 
 it.each([

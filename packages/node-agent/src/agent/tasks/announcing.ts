@@ -7,9 +7,9 @@ import { must } from '@hedgerow/core';
 import { type Cidr, contains, parseAddress, prefixOf } from '@hedgerow/core/address';
 import type { Input } from '@hedgerow/core/cluster';
 import { hostAddresses, maxAnnouncedAddresses } from '../../host/machine/host.ts';
-import { ownInPools } from '../../host/machine/poolAddresses.ts';
-import { dialOf } from '../../host/machine/told.ts';
-import { withNewest } from '../../host/network/index.ts';
+import { ownPoolAddresses } from '../../host/machine/poolAddresses.ts';
+import { dialAddresses } from '../../host/machine/told.ts';
+import { withCurrentAddresses } from '../../host/network/index.ts';
 import { announcedEndpoints } from '../../host/network/tunnel/endpoint.ts';
 import { listenAddresses } from '../runtime/network.ts';
 import type { Parts } from '../runtime/parts.ts';
@@ -48,7 +48,7 @@ export function announceAddresses(
   parts: Dependencies,
   readHostAddresses: () => readonly string[] = () => addressesOfHost(parts),
   readPoolAddresses: () => readonly Cidr[] = () =>
-    ownInPools(parts.pools, withNewest(parts.findings.localNetwork)),
+    ownPoolAddresses(parts.pools, withCurrentAddresses(parts.findings.localNetwork)),
 ): Tasks['announcer'] {
   let isRunning = false;
   let hosts: readonly string[] = [];
@@ -165,7 +165,7 @@ function buildAnnouncement(
   const { advertise = [], nodeAddresses = [], zone = '' } = options;
   const last = env.replica.members.get(state.key.member);
   const listen = listenAddresses(options);
-  const dial = dialOf({ advertise, listen, listening: transport.addresses() }, hosts);
+  const dial = dialAddresses({ advertise, listen, listening: transport.addresses() }, hosts);
   const detected = parts.tunnel ? announcedEndpoints(advertise, hosts, last?.nodeAddresses) : hosts;
   const endpoints = nodeAddresses.length > 0 ? nodeAddresses : detected;
   const isCutOff = hosts.length === 0 && poolAddresses.length === 0;

@@ -4,7 +4,7 @@
  */
 import type { MemberId } from '@hedgerow/core/crypto';
 import type { RosterMember } from '../../contract/tokens.ts';
-import { withMember } from '../../host/machine/told.ts';
+import { withMemberId } from '../../host/machine/told.ts';
 import { loadContacts, memberInMultiaddr } from '../runtime/latestToken.ts';
 import type { Parts } from '../runtime/parts.ts';
 import type { Tasks } from '../runtime/tasks.ts';
@@ -43,7 +43,7 @@ export function maintainContacts({
     );
     const rosterAddresses = currentRoster()
       .filter(({ member }) => !hasEnded(env, member))
-      .flatMap(({ member, address }) => (address ? withMember(address, member) : []));
+      .flatMap(({ member, address }) => (address ? withMemberId(address, member) : []));
     transport.setContacts([...tokenAddresses, ...rosterAddresses.slice(-maxRosterDials)]);
   }
   return {

@@ -13,7 +13,7 @@ import { seemsAlive } from '@hedgerow/core/internal/recovery';
 import type { DnsName } from '../../contract/status.ts';
 import type { NameClaim } from '../../host/dns/claims.ts';
 import { readClaims, writeClaims } from '../../host/dns/claimsFile.ts';
-import { type Copies, copiesToSend, type MemberRecords } from '../../host/dns/copies.ts';
+import { copiesToSend, type MemberRecords, type ServiceCopies } from '../../host/dns/copies.ts';
 import { readCopies, removeCopies, writeCopies } from '../../host/dns/copiesFile.ts';
 import {
   type DockerContainer,
@@ -24,7 +24,7 @@ import { clearHosts, readHosts, writeHosts } from '../../host/dns/hostsFiles.ts'
 import { recordsOf } from '../../host/dns/names.ts';
 import { ownContainers } from '../../host/dns/ownContainers.ts';
 import {
-  type Attached,
+  type AttachedContainer,
   type PodmanClient,
   readPodmanClients,
 } from '../../host/dns/podmanClients.ts';
@@ -92,7 +92,7 @@ class NameService {
   readonly #warnings: Record<Job, readonly Condition[]> = { read: [], write: [] };
   #table: NameTable | undefined;
   #containers: readonly DockerContainer[] | undefined;
-  #attached: readonly Attached[] = [];
+  #attached: readonly AttachedContainer[] = [];
   #podmanClients: readonly PodmanClient[] = [];
   #isConnecting = true;
   #isRunning = false;
@@ -285,7 +285,7 @@ class NameService {
     for (const { member } of unconfirmedCopies) detach(this.#exchange.refresh(member));
   }
 
-  #copies(): readonly Copies[] {
+  #copies(): readonly ServiceCopies[] {
     return this.#table?.copies ?? readCopies(this.#parts.options.stateDir);
   }
 

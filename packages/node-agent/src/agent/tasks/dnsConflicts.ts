@@ -1,8 +1,8 @@
 /** Builds the warnings about DNS names that could lead to the wrong container. */
 /// <reference lib="es2024.collection" />
 import { type Condition, warning } from '@hedgerow/core/internal/diagnostics';
-import type { NameClaim, Settlement } from '../../host/dns/claims.ts';
-import type { Copies } from '../../host/dns/copies.ts';
+import type { NameClaim, ResolvedClaims } from '../../host/dns/claims.ts';
+import type { ServiceCopies } from '../../host/dns/copies.ts';
 import { type NameRecord, noProject } from '../../host/dns/names.ts';
 import type { Ambiguity } from '../../host/dns/plainNames.ts';
 import type { Fallback } from '../../host/dns/podmanClients.ts';
@@ -14,7 +14,7 @@ type ClaimsByName = ReadonlyMap<string, readonly NameClaim[]>;
 
 /** Returns one warning for each set of projects that compete for names. `hostOf` returns a member's name. */
 export function conflictWarnings(
-  { withheld, passed }: Pick<Settlement, 'withheld' | 'passed'>,
+  { withheld, reassigned }: Pick<ResolvedClaims, 'withheld' | 'reassigned'>,
   records: readonly NameRecord[],
   hostOf: (member: string) => string,
 ): readonly Condition[] {
@@ -42,7 +42,7 @@ export function conflictWarnings(
     });
   };
   const inUse = [...withheld].filter(([, claims]) => mayClientsNeed(claims));
-  return [...describe(new Map(inUse), 'shared'), ...describe(passed, 'passed')];
+  return [...describe(new Map(inUse), 'shared'), ...describe(reassigned, 'passed')];
 }
 
 /** True if clients may miss a withheld name. Projects with networks of their own find their services there. */
@@ -67,31 +67,31 @@ export function ambiguityWarnings(
   ambiguities: readonly Ambiguity[],
   withheld: ClaimsByName,
 ): readonly Condition[] {
-  const unreported = ambiguities.filter(({ name, meant, other }) => {
+  const unreported = ambiguities.filter(({ name, intended, other }) => {
     const claims = withheld.get(name) ?? [];
     const isClaimant = ({ project }: { project: string }): boolean =>
       claims.some((claim) => claim.project === project);
-    return other === 'domain' || !mayClientsNeed(claims) || ![meant, other].every(isClaimant);
+    return other === 'domain' || !mayClientsNeed(claims) || ![intended, other].every(isClaimant);
   });
   // A client's own services come first, because it surely calls those by plain names. Of other names, one client suffices.
   const others = new Map(
     unreported.filter((each) => !isOwnService(each)).map((each) => [each.name, each]),
   );
   const reported = [...unreported.filter(isOwnService), ...others.values()];
-  return reported.slice(0, maxWarnings).map(({ client, name, meant, other }) => {
-    const args = { name, client: client.name, container: meant.name };
+  return reported.slice(0, maxWarnings).map(({ client, name, intended, other }) => {
+    const args = { name, client: client.name, container: intended.name };
     if (other === 'domain') return warning('dns-conflict', 'hidden', args);
-    const link = name === meant.service ? name : `${meant.service}:${name}`;
+    const link = name === intended.service ? name : `${intended.service}:${name}`;
     return warning('dns-conflict', 'ambiguous', {
       ...args,
       other: other.name,
-      ...(isOwnService({ client, meant }) && { service: client.service, link }),
+      ...(isOwnService({ client, intended }) && { service: client.service, link }),
     });
   });
 }
 
-function isOwnService({ client, meant }: Pick<Ambiguity, 'client' | 'meant'>): boolean {
-  return client.project !== noProject && client.project === meant.project;
+function isOwnService({ client, intended }: Pick<Ambiguity, 'client' | 'intended'>): boolean {
+  return client.project !== noProject && client.project === intended.project;
 }
 
 /** Warns of the plain names that lead a Podman container to another project while its own service is stopped. */
@@ -101,7 +101,7 @@ export function fallbackWarnings(fallbacks: readonly Fallback[]): readonly Condi
 
 /** Returns one warning for each stateful service that has a running copy other than the one that this host serves. */
 export function copyWarnings(
-  all: readonly Copies[],
+  all: readonly ServiceCopies[],
   hostOf: (member: string) => string,
 ): readonly Condition[] {
   const byContainer = new Map<string, Condition>();

@@ -5,7 +5,7 @@ import { expect, it, onTestFinished } from 'vitest';
 import type { MemberNames } from '../../host/dns/claims.ts';
 import { copiesToSend } from '../../host/dns/copies.ts';
 import { readCopies, writeCopies } from '../../host/dns/copiesFile.ts';
-import { bootMs } from '../../host/dns/copyState.ts';
+import { bootGraceMs } from '../../host/dns/copyState.ts';
 import type { DockerContainer } from '../../host/dns/dockerFile.ts';
 import { ownContainers } from '../../host/dns/ownContainers.ts';
 import { type NameTable, nameTable } from './dnsTable.ts';
@@ -181,10 +181,10 @@ it.each(releases)(
       said: expect.stringContaining('forget birch'),
     });
     for (const host of hosts) host.reboot();
-    settle(10 * bootMs);
+    settle(10 * bootGraceMs);
     change(birch, { link: 'up', database: 'booting' });
     cedar.restartAgent();
-    settle(bootMs - 1);
+    settle(bootGraceMs - 1);
     change(birch, { database: 'running' });
     for (const host of [birch, cedar])
       expect([host.served, [...host.history]]).toEqual([['birch'], ['birch']]);
@@ -198,7 +198,7 @@ it.each([
   const { birch, cedar, change, settle } = withLeftover(age);
   change(birch, { link: 'down' });
   change(birch, { link: 'up', database: 'booting' });
-  settle(bootMs);
+  settle(bootGraceMs);
   expect(cedar.served).toEqual(served);
 });
 
@@ -274,11 +274,11 @@ it("a Podman container counts as stopped for as long as Podman's storage has it"
   const service = { name: 'db', project: 'shop' };
   const attached = [{ id: '1d', name: 'shop_db_1', project: 'shop', address: '10.0.0.1' }];
   const running = ownContainers(undefined, attached, storage);
-  const container = running.at('10.0.0.1');
+  const container = running.runningAt('10.0.0.1');
   expect(container).toMatchObject({ container: 'shop_db_1', runtime: 'podman' });
-  expect(running.stopped(service, container)).toBeUndefined();
+  expect(running.findStopped(service, container)).toBeUndefined();
   const idle = ownContainers(undefined, [], storage);
-  expect(idle.stopped(service, container)).toEqual(container);
+  expect(idle.findStopped(service, container)).toEqual(container);
   rmSync(`${storage}/overlay-containers/1d`, { recursive: true });
-  expect(idle.stopped(service, container)).toBeUndefined();
+  expect(idle.findStopped(service, container)).toBeUndefined();
 });

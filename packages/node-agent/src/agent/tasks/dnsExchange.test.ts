@@ -4,7 +4,12 @@ import { tmpdir } from 'node:os';
 import { expect, it, onTestFinished } from 'vitest';
 import type { NameClaim } from '../../host/dns/claims.ts';
 import { clearHosts, readHosts, writeHosts } from '../../host/dns/hostsFiles.ts';
-import { fromDisplayName, listOf, servedRecords, withinLimits } from '../../host/dns/names.ts';
+import {
+  fromDisplayName,
+  groupByName,
+  servedRecords,
+  truncateToLimits,
+} from '../../host/dns/names.ts';
 import { NameExchange } from './dnsExchange.ts';
 
 const json = (value: unknown): Uint8Array => Buffer.from(JSON.stringify(value));
@@ -30,7 +35,7 @@ async function alderWith(reply: unknown, claims: readonly NameClaim[] = []) {
     },
   });
   onTestFinished(() => exchange.stop());
-  exchange.setMembers(['alder', 'birch'], () => listOf([['stored', '10.0.1.1']]));
+  exchange.setMembers(['alder', 'birch'], () => groupByName([['stored', '10.0.1.1']]));
   await exchange.refresh('birch');
   const served = (isReachable = true): string[] => {
     const all = new Map([...exchange.byMember()].map(([member, { records }]) => [member, records]));
@@ -95,8 +100,8 @@ it("a node fetches a member's whole name list again after a change notice, or in
 
 it('a node notifies peers only when its names change, and answers only queries about names', async () => {
   const { exchange, birch } = await alderWith([]);
-  exchange.publish(listOf([['web', '10.0.0.1']]), []);
-  exchange.publish(listOf([['web', '10.0.0.1']]), []);
+  exchange.publish(groupByName([['web', '10.0.0.1']]), []);
+  exchange.publish(groupByName([['web', '10.0.0.1']]), []);
   expect(birch.questions).toEqual(['names', 'changed']);
   expect(exchange.answer(json({ type: 'names' }), 'birch')).toEqual(json([['web', ['10.0.0.1']]]));
   expect(exchange.answer(json({ type: 'totals' }), 'birch')).toBeUndefined();
@@ -104,7 +109,7 @@ it('a node notifies peers only when its names change, and answers only queries a
 
 it('DNS prefers the records of a reachable member, and drops those of a departed one', async () => {
   const { exchange, served } = await alderWith([db, ['cache', ['10.0.1.1']]]);
-  exchange.publish(listOf([['db', '10.0.0.1']]), []);
+  exchange.publish(groupByName([['db', '10.0.0.1']]), []);
   expect(served()).toEqual(['db,10.0.0.1', 'db,10.0.1.1', 'cache,10.0.1.1']);
   expect(served(false)).toEqual(['db,10.0.0.1', 'cache,10.0.1.1']);
   exchange.setMembers(['alder'], () => new Map());
@@ -125,7 +130,7 @@ it('nodes exchange Compose projects with their names, and accept a 0.3.0 reply w
     records: [['db', '10.0.1.1']],
     replies: expect.any(Number),
   });
-  exchange.publish(listOf([['db', '10.0.1.1']]), projects);
+  exchange.publish(groupByName([['db', '10.0.1.1']]), projects);
   const answer = exchange.answer(json({ type: 'names', withProjects: true }), 'birch');
   expect(answer).toEqual(json({ names: [db], projects, copies: [], claims: [] }));
 });
@@ -150,9 +155,13 @@ it('a node sends name claims with their age, except to 0.3.0, and the receiver p
 
 it('a name list is limited in addresses per name, in names and in bytes', () => {
   const numbers = [...Array(2100).keys()];
-  expect(listOf(numbers.map((at) => ['web', `fd00::${at}`])).get('web')).toHaveLength(12);
-  expect(withinLimits(listOf(numbers.map((at) => [`c${at}`, '10.0.0.1']))).size).toBe(2000);
-  const long = withinLimits(listOf(numbers.map((at) => ['a.'.repeat(100) + at, '10.0.0.1'])));
+  expect(groupByName(numbers.map((at) => ['web', `fd00::${at}`])).get('web')).toHaveLength(12);
+  expect(truncateToLimits(groupByName(numbers.map((at) => [`c${at}`, '10.0.0.1']))).size).toBe(
+    2000,
+  );
+  const long = truncateToLimits(
+    groupByName(numbers.map((at) => ['a.'.repeat(100) + at, '10.0.0.1'])),
+  );
   expect(long.size).toBeGreaterThan(1000);
   expect(json([...long]).length).toBeLessThan(256 * 1024);
 });

@@ -8,13 +8,13 @@ import * as z from 'zod';
 import type { MemberNames, NameClaim } from '../../host/dns/claims.ts';
 import {
   dnsLimits,
-  fitting,
+  groupByName,
   isDnsName,
-  listOf,
   type NameList,
   type NameRecord,
   type Project,
   recordsOf,
+  truncateToBytes,
 } from '../../host/dns/names.ts';
 import { claimsToSend, maxSentClaims, receivedClaims } from '../../host/dns/sentClaims.ts';
 import { maxSentCopies, type SentCopy } from '../../host/dns/sentCopies.ts';
@@ -181,7 +181,10 @@ export class NameExchange {
       if (!question.withProjects) return encode([...list]);
       const freeBytes = (reply: object): number => maxReplyBytes - encode(reply).length;
       const names = { names: [...list], projects };
-      const ownReply = { ...names, copies: fitting(this.#cluster.copies(), freeBytes(names)) };
+      const ownReply = {
+        ...names,
+        copies: truncateToBytes(this.#cluster.copies(), freeBytes(names)),
+      };
       return encode({
         ...ownReply,
         claims: claimsToSend(this.#cluster.claims(), Date.now(), freeBytes(ownReply)),
@@ -262,7 +265,7 @@ export class NameExchange {
       source.claims = receivedClaims(decoded.claims, Date.now());
       source.copies = decoded.copies?.filter(isPrintable);
       source.replies++;
-      this.#store(member, listOf(recordsOf(new Map(decoded.names))), decoded.projects);
+      this.#store(member, groupByName(recordsOf(new Map(decoded.names))), decoded.projects);
       this.#cluster.onChange();
     }
     await source?.rateLimit.pause();

@@ -5,7 +5,7 @@ import type { MemberId } from '@hedgerow/core/crypto';
 import { type Condition, warning } from '@hedgerow/core/internal/diagnostics';
 import { aliasesOf } from '@hedgerow/core/internal/podNames';
 import type { AddressReport } from '../../contract/addresses.ts';
-import { type Traits, withProject } from '../../host/dns/compose.ts';
+import { type ContainerTraits, withProject } from '../../host/dns/compose.ts';
 import {
   type DockerContainer,
   type DockerFile,
@@ -17,16 +17,16 @@ import {
 import {
   dnsLimits,
   fromDisplayName,
+  groupByName,
   isDnsName,
-  listOf,
   type NameList,
   type NameRecord,
   noProject,
   type Project,
-  withinLimits,
+  truncateToLimits,
 } from '../../host/dns/names.ts';
 import { addressesOf } from '../../host/dns/plainNames.ts';
-import type { Attached } from '../../host/dns/podmanClients.ts';
+import type { AttachedContainer } from '../../host/dns/podmanClients.ts';
 import { readPodmanLabels, readPodmanTraits } from '../../host/dns/podmanLabels.ts';
 import { usesPrivateState } from '../../host/dns/stateful.ts';
 import { nodeFiles } from '../../rundir/index.ts';
@@ -49,19 +49,19 @@ export interface LocalNames {
   /** Undefined until Docker has listed its containers since the boot. */
   readonly containers: readonly DockerContainer[] | undefined;
   /** The named containers of other runtimes than Docker. */
-  readonly attached: readonly Attached[];
+  readonly attached: readonly AttachedContainer[];
   /** True while the labels of a Podman container are awaited. */
   readonly isPending: boolean;
   /** Warnings about the omitted names. */
   readonly warnings: readonly Condition[];
 }
 
-interface NamedAddress extends Partial<Traits> {
+interface NamedAddress extends Partial<ContainerTraits> {
   readonly address: string;
   readonly project: string;
   readonly names: readonly string[];
   readonly isPending?: true;
-  readonly identity?: Pick<Attached, 'id' | 'name'> | undefined;
+  readonly identity?: Pick<AttachedContainer, 'id' | 'name'> | undefined;
 }
 
 /** The most projects, and the most names of stopped containers, that a list has beyond those of running containers. */
@@ -78,15 +78,15 @@ export function localNames(
   const records = named.flatMap(({ address, names }) =>
     names.map((name): NameRecord => [name.toLowerCase(), address]),
   );
-  const all = listOf(records);
-  const listed = new Set([...withinLimits(all).values()].flat());
+  const all = groupByName(records);
+  const listed = new Set([...truncateToLimits(all).values()].flat());
   const containers = docker.details?.containers;
   const traits = containerTraits(containers ?? [], isInPool);
   const running = named
     .filter(({ address }) => listed.has(address))
     .map((each) => ({ ...each, ...traits.get(each.address) }));
   const projects = docker.details && projectsOf(running, stoppedNames(docker, rows, isInPool));
-  const list = withinLimits(all, Buffer.byteLength(JSON.stringify(projects ?? [])));
+  const list = truncateToLimits(all, Buffer.byteLength(JSON.stringify(projects ?? [])));
   const warnings: Condition[] = [];
   const invalid = records.find(([name]) => !isDnsName(name));
   if (invalid) warnings.push(warning('dns-incomplete', 'invalid', { name: invalid[0] }));
@@ -151,7 +151,7 @@ function stoppedNames(
 function containerTraits(
   containers: readonly DockerContainer[],
   isInPool: (address: string) => boolean,
-): ReadonlyMap<string, Traits> {
+): ReadonlyMap<string, ContainerTraits> {
   const ourNetworks = new Set(
     containers
       .flatMap(({ networks }) => networks)

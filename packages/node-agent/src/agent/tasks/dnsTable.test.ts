@@ -2,7 +2,7 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { expect, it, onTestFinished } from 'vitest';
-import { claimMs, type MemberNames, type NameClaim } from '../../host/dns/claims.ts';
+import { claimTtlMs, type MemberNames, type NameClaim } from '../../host/dns/claims.ts';
 import { readClaims, writeClaims } from '../../host/dns/claimsFile.ts';
 import type { DockerContainer } from '../../host/dns/dockerFile.ts';
 import type { Project } from '../../host/dns/names.ts';
@@ -109,12 +109,12 @@ it.each([
   const look = createHost();
   look(shop, none);
   look(alder, none);
-  expect(look(alder, blog, 10 * claimMs.remembered).db).toEqual([]);
+  expect(look(alder, blog, 10 * claimTtlMs.remembered).db).toEqual([]);
 });
 
 it.each([
-  ['was removed', none, claimMs.least],
-  ['has only clients', runs('shop', '10.0.0.2', 'web'), claimMs.withClients],
+  ['was removed', none, claimTtlMs.least],
+  ['has only clients', runs('shop', '10.0.0.2', 'web'), claimTtlMs.withClients],
 ])(
   'DNS gives a name to another project after a delay, with a warning, if the first %s',
   (_, alder, lastsMs) => {
@@ -126,13 +126,13 @@ it.each([
       db: ['10.0.1.1'],
       said: expect.stringMatching(/passed from project shop .* to project blog/),
     });
-    expect(look(alder, blog, claimMs.remembered).said).toBe('');
+    expect(look(alder, blog, claimTtlMs.remembered).said).toBe('');
   },
 );
 
 it.each([
-  ['came second', [shop, none], claimMs.least],
-  ['had the name first', [none, blog], claimMs.withClients],
+  ['came second', [shop, none], claimTtlMs.least],
+  ['had the name first', [none, blog], claimTtlMs.withClients],
 ] as const)(
   'a new host with a different clock withholds a contested name as long as the others, for a project that %s',
   (_, [alder, birch], lastsMs) => {
@@ -158,13 +158,13 @@ it('keeps a name for a host that stopped its containers and shut down, until it 
   look(shop, none);
   look(none, blog);
   look(shutDown, blog, 60_000);
-  expect(look(shutDown, blog, claimMs.remembered).db).toEqual([]);
+  expect(look(shutDown, blog, claimTtlMs.remembered).db).toEqual([]);
   expect(look(none, blog).db).toEqual([]);
-  expect(look(none, blog, claimMs.least).db).toEqual(['10.0.1.1']);
+  expect(look(none, blog, claimTtlMs.least).db).toEqual(['10.0.1.1']);
 });
 
 it.each([
-  ['has already lost the name', [shop, none], claimMs.least],
+  ['has already lost the name', [shop, none], claimTtlMs.least],
   ['came second', [none, blog], 0],
 ] as const)(
   "a host's shutdown does not restore the name claim of a removed project that %s",
@@ -181,14 +181,14 @@ it('a new host learns from its peers the name claim of a project whose host is o
   const { sent } = createHost()(shop, none);
   const joined = createHost();
   joined(untold, blog, 0, sent);
-  expect(joined(untold, blog, 10 * claimMs.remembered).db).toEqual([]);
+  expect(joined(untold, blog, 10 * claimTtlMs.remembered).db).toEqual([]);
 });
 
 it('a name claim expires on time, although hosts keep sending it to each other with delays', () => {
   const [one, other] = [createHost(), createHost()];
   one(shop, none);
   let { sent } = one(none, blog);
-  const stepMs = claimMs.remembered / 8;
+  const stepMs = claimTtlMs.remembered / 8;
   other(none, blog, 0, sent);
   for (let step = 0; step < 8; step++) {
     const answer = other(none, blog, stepMs).sent;

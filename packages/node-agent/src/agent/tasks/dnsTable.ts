@@ -3,12 +3,12 @@
 import type { MemberId } from '@hedgerow/core/crypto';
 import { type Condition, warning } from '@hedgerow/core/internal/diagnostics';
 import type { DnsName } from '../../contract/status.ts';
-import { type MemberNames, type NameClaim, settleClaims } from '../../host/dns/claims.ts';
+import { type MemberNames, type NameClaim, resolveClaims } from '../../host/dns/claims.ts';
 import {
-  type Copies,
   type CopyFacts,
   chooseCopies,
   type MemberRecords,
+  type ServiceCopies,
 } from '../../host/dns/copies.ts';
 import type { DockerContainer } from '../../host/dns/dockerFile.ts';
 import {
@@ -18,8 +18,8 @@ import {
   projectsByAddress,
   servedRecords,
 } from '../../host/dns/names.ts';
-import { ambiguitiesIn, type Published } from '../../host/dns/plainNames.ts';
-import { fallbacksOf, type PodmanClient } from '../../host/dns/podmanClients.ts';
+import { findAmbiguities, type PublishedTarget } from '../../host/dns/plainNames.ts';
+import { findFallbackNames, type PodmanClient } from '../../host/dns/podmanClients.ts';
 import {
   ambiguityWarnings,
   conflictWarnings,
@@ -43,7 +43,7 @@ interface Inputs extends CopyFacts {
 export interface NameTable {
   readonly served: ReadonlyMap<MemberId, readonly NameRecord[]>;
   readonly claims: readonly NameClaim[];
-  readonly copies: readonly Copies[];
+  readonly copies: readonly ServiceCopies[];
   readonly warnings: readonly Condition[];
   /** Lists all names, including those that this host does not serve. */
   rows(): readonly DnsName[];
@@ -53,7 +53,7 @@ export interface NameTable {
 function createNameLookup(
   served: MemberRecords,
   byMember: Inputs['byMember'],
-): (name: string) => readonly Published[] {
+): (name: string) => readonly PublishedTarget[] {
   const withProjects = ([member, records]: [MemberId, readonly NameRecord[]]) => {
     const projectOf = projectsByAddress(byMember.get(member)?.projects ?? []);
     return records.map(([name, address]) => ({
@@ -62,7 +62,7 @@ function createNameLookup(
       project: projectOf.get(address) ?? noProject,
     }));
   };
-  let index: ReadonlyMap<string, readonly Published[]> | undefined;
+  let index: ReadonlyMap<string, readonly PublishedTarget[]> | undefined;
   return (name) => {
     index ??= Map.groupBy([...served].flatMap(withProjects), (each) => each.name);
     return index.get(name) ?? [];
@@ -72,7 +72,7 @@ function createNameLookup(
 /** Computes the table of DNS names. It is pure. */
 export function nameTable(inputs: Inputs): NameTable {
   const { byMember, hostOf } = inputs;
-  const { claims, withheld, passed } = settleClaims(inputs.claims, inputs, inputs.received);
+  const { claims, withheld, reassigned } = resolveClaims(inputs.claims, inputs, inputs.received);
   const undisputed = new Map(
     [...byMember].map(([member, { records }]) => [
       member,
@@ -93,14 +93,14 @@ export function nameTable(inputs: Inputs): NameTable {
   );
   const served = servedRecords(chosen, inputs.isReachable);
   const published = createNameLookup(served, byMember);
-  const ambiguities = ambiguitiesIn(inputs.containers, { isInPool: inputs.isInPool, published });
+  const ambiguities = findAmbiguities(inputs.containers, { isInPool: inputs.isInPool, published });
   const records = [...undisputed.values()].flat();
   const [count, limit] = [records.length, dnsLimits.records];
   const warnings = [
     ...(count > limit ? [warning('dns-incomplete', 'records', { count, limit })] : []),
-    ...conflictWarnings({ withheld, passed }, records, hostOf),
+    ...conflictWarnings({ withheld, reassigned }, records, hostOf),
     ...ambiguityWarnings(ambiguities, withheld),
-    ...fallbackWarnings(fallbacksOf(inputs.podmanClients ?? [], published)),
+    ...fallbackWarnings(findFallbackNames(inputs.podmanClients ?? [], published)),
     ...copyWarnings(
       copies.filter(({ name }) => !withheld.has(name)),
       hostOf,

@@ -32,19 +32,19 @@ import { decodeProof } from '@hedgerow/core/register';
 import type { Replica } from '@hedgerow/core/replica';
 import * as z from 'zod';
 import {
-  linkOf,
-  linksOf,
+  filterCorrectlyRouted,
+  findLink,
   type ProbeTarget,
   probe,
-  routedAsExpected,
+  sharedLinks,
   targetOf,
 } from '../../host/lan/index.ts';
 import { isExcluded } from '../../host/machine/poolAddresses.ts';
 import type { Route } from '../../host/network/index.ts';
 import {
-  type Neighbourhood,
-  neighbourhood,
-  onlyRouted,
+  filterRoutable,
+  type LocalNetwork,
+  readLocalNetwork,
   routeModeOf,
 } from '../../host/network/index.ts';
 import type { Parts } from '../runtime/parts.ts';
@@ -259,7 +259,7 @@ function resultText({ targets, isSample, answered, paths, failure }: ProbeBatch)
 async function probeAll(round: ProbeRound): Promise<void> {
   const { parts, pool, batches } = round;
   const isRouted = routeModeOf(parts.options).routesToPeers && pool.routes !== 'none';
-  const localNetwork = await neighbourhood().catch((error: Error) => {
+  const localNetwork = await readLocalNetwork().catch((error: Error) => {
     // Ignore a failure of `ip` if the pool is neither routed nor on a local link, because it then needs no probe.
     const cidrs = Object.values(networkInterfaces()).flatMap((all = []) => all);
     const isOnLink = cidrs.some(({ cidr }) => cidr !== null && sharesNetwork(cidr, batches));
@@ -279,8 +279,8 @@ function sharesNetwork(cidr: string, batches: readonly ProbeBatch[]): boolean {
   return batches.some(({ targets }) => targets.some((each) => contains(network, each.address)));
 }
 
-async function probeLinks(round: ProbeRound, localNetwork: Neighbourhood): Promise<void> {
-  const links = linksOf([round.pool], localNetwork);
+async function probeLinks(round: ProbeRound, localNetwork: LocalNetwork): Promise<void> {
+  const links = sharedLinks([round.pool], localNetwork);
   const devicesWithCarrier = new Set(
     Object.keys(networkInterfaces()).map((name) => name.split(':')[0]),
   );
@@ -298,9 +298,9 @@ async function probeLinks(round: ProbeRound, localNetwork: Neighbourhood): Promi
     if (targets.length === 0 || !links.some((link) => link.device === device)) return [];
     throw new Error(`${device} has no carrier`);
   });
-  const targets = await routedAsExpected(onLink);
+  const targets = await filterCorrectlyRouted(onLink);
   const misrouted = new Map(
-    onLink.filter((each) => linkOf(links, each)).map((each) => [each.text, each.device]),
+    onLink.filter((each) => findLink(links, each)).map((each) => [each.text, each.device]),
   );
   for (const { text } of targets) misrouted.delete(text);
   for (const batch of round.batches) {
@@ -313,7 +313,7 @@ async function probeLinks(round: ProbeRound, localNetwork: Neighbourhood): Promi
   recordAnswers(round, targets, await probe(targets, links, round.signal));
 }
 
-async function probeFormerHosts(round: ProbeRound, localNetwork: Neighbourhood): Promise<void> {
+async function probeFormerHosts(round: ProbeRound, localNetwork: LocalNetwork): Promise<void> {
   const { parts, pool, batches, hosts } = round;
   const paths = batches.map((batch) => {
     const { targets, prefix, holding } = batch;
@@ -324,7 +324,7 @@ async function probeFormerHosts(round: ProbeRound, localNetwork: Neighbourhood):
       (hostEntry) => routeTo(parts, hostEntry, prefix, localNetwork) ?? [],
     );
     const wanted = { routes, unroutable: [] };
-    return { routes: onlyRouted(wanted, [pool], localNetwork.networks).routes, targets };
+    return { routes: filterRoutable(wanted, [pool], localNetwork.networks).routes, targets };
   });
   try {
     for (let at = 0; paths.some(({ routes }) => at < routes.length); at++) {
@@ -334,7 +334,7 @@ async function probeFormerHosts(round: ProbeRound, localNetwork: Neighbourhood):
       const targets = paths.flatMap(({ routes: { [at]: route }, targets: all }) =>
         route === undefined ? [] : all.map((target) => ({ ...target, via: route.via })),
       );
-      const routed = new Set(await routedAsExpected(targets));
+      const routed = new Set(await filterCorrectlyRouted(targets));
       const misrouted = targets.find(
         (target) =>
           !routed.has(target) && !batches.some(({ excluded }) => excluded.has(target.text)),
@@ -356,7 +356,7 @@ function routeTo(
   { tunnel }: Dependencies,
   hostEntry: readonly string[],
   prefix: string,
-  localNetwork: Neighbourhood,
+  localNetwork: LocalNetwork,
 ): Route | undefined {
   if (tunnel === undefined) {
     const via = findNextHop(hostEntry, prefix, localNetwork);
@@ -375,7 +375,7 @@ function routeTo(
 function findNextHop(
   hostEntry: readonly string[],
   prefix: string,
-  localNetwork: Neighbourhood,
+  localNetwork: LocalNetwork,
 ): string | undefined {
   return hostEntry.find((text) => {
     const hop = parseAddress(text);

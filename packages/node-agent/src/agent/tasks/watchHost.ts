@@ -14,14 +14,14 @@ import { isVmLauncher } from '@hedgerow/core/internal/podNames';
 import type { NamedClaim } from '../../host/leaks/claimList.ts';
 import { announcedInPool } from '../../host/machine/poolAddresses.ts';
 import {
-  createPresence,
+  createPresenceSockets,
   hostRoutes,
   isBlockBridge,
   isPodBridge,
   matchesOwnership,
-  neighbourhood,
   orphanedRouteWarnings,
   overlapWarnings,
+  readLocalNetwork,
   withDriverBridges,
 } from '../../host/network/index.ts';
 import { noBootId, openBlockCheck } from '../../rundir/index.ts';
@@ -75,7 +75,7 @@ interface Hooks {
 export function watchHost(parts: Dependencies, hooks: Hooks): Tasks['host'] {
   const { reports } = parts;
   let isRunning = false;
-  const presence = createPresence();
+  const presence = createPresenceSockets();
   let isScanning = false;
   let hostWarnings: readonly Condition[] = [];
   let claims: readonly NamedClaim[] = [];
@@ -90,7 +90,7 @@ export function watchHost(parts: Dependencies, hooks: Hooks): Tasks['host'] {
     setWarnings(parts, [...lostStateWarnings(parts), ...hostWarnings, ...vmNotices]);
   };
   const scanNow = async (): Promise<void> => {
-    presence.show(parts.pools);
+    presence.advertise(parts.pools);
     if (isScanning) return;
     isScanning = true;
     hostWarnings = (await scanNetworks(parts)) ?? hostWarnings;
@@ -160,7 +160,7 @@ async function removeLeftoverRoutes({ log }: Dependencies, { endRouting }: Hooks
 async function scanNetworks(parts: Dependencies): Promise<readonly Condition[] | undefined> {
   if (parts.bootId === noBootId) return [];
   try {
-    const localNetwork = await neighbourhood(parts.findings.localNetwork.tunnel);
+    const localNetwork = await readLocalNetwork(parts.findings.localNetwork.tunnel);
     const routes = (await hostRoutes()).filter(
       (route) => !matchesOwnership(route, parts.pools, parts.env.replica),
     );

@@ -12,7 +12,7 @@ import { blockOf, bookPool, reservedReason } from '@hedgerow/core/book';
 import { holderAt, recordPath } from '@hedgerow/core/claims';
 import { containing } from '@hedgerow/core/estate';
 import type { Pool } from '@hedgerow/core/pool';
-import { type AddressesSeen, addressesSeen, whereSeen } from '../../host/leaks/index.ts';
+import { type AddressScan, describeNamespace, scanAddresses } from '../../host/leaks/index.ts';
 import { nodeFiles } from '../../rundir/index.ts';
 import { eachInTurns } from '../../support/turns.ts';
 import { runLocation } from '../runtime/assemble.ts';
@@ -55,7 +55,7 @@ export function watchKernel(parts: Dependencies): Tasks['kernel'] {
   const watch: KernelWatchState = { isRunning: false };
   /** The held addresses that an operator released. The task ignores them for as long as they stay live. */
   let ignored: readonly string[] = [];
-  const cachedRead = withShortCache(addressesSeen);
+  const cachedRead = withShortCache(scanAddresses);
   const read: ReadAddresses = async (isFresh) => {
     const observed = await cachedRead(isFresh);
     ignored = ignored.filter((each) => observed.addresses.some(({ text }) => text === each));
@@ -90,10 +90,10 @@ export function watchKernel(parts: Dependencies): Tasks['kernel'] {
   };
 }
 
-type ReadAddresses = (isFresh: boolean) => Promise<AddressesSeen>;
+type ReadAddresses = (isFresh: boolean) => Promise<AddressScan>;
 
-function withShortCache(read: () => Promise<AddressesSeen>): ReadAddresses {
-  let observed: AddressesSeen | undefined;
+function withShortCache(read: () => Promise<AddressScan>): ReadAddresses {
+  let observed: AddressScan | undefined;
   let [lastReadMs, lastUsedMs, tookMs] = [0, 0, 0];
   return async (isFresh) => {
     const nowMs = performance.now();
@@ -177,12 +177,12 @@ function publish(parts: Dependencies, held: readonly HeldAddress[]): boolean {
  */
 async function findUnclaimed(
   parts: Dependencies,
-  { addresses, unseen }: AddressesSeen,
+  { addresses, unseen }: AddressScan,
 ): Promise<ReadonlyMap<string, HeldAddress>> {
   const found = new Map<string, HeldAddress>();
   const { pools } = parts;
   let poolsWithoutHosts: readonly Pool[] | undefined;
-  const live = addresses.map((each) => ({ ...each, where: whereSeen(each) }));
+  const live = addresses.map((each) => ({ ...each, where: describeNamespace(each) }));
   await eachInTurns([...(unseen === undefined ? [] : parts.findings.held), ...live], (each) => {
     const { address, text, where } = each;
     const at = pools.findIndex(({ prefix }) => contains(prefixOf(prefix), address));

@@ -8,15 +8,15 @@ import type { Pool } from '@hedgerow/core/pool';
 import type { AddressHolder } from '../../contract/addresses.ts';
 import type { ForeignStatus } from '../../contract/status.ts';
 import {
+  type AddressUsage,
   containerMacs,
   createSurvey,
   type Findings,
   hostKernel,
   type Link,
-  linksOf,
   type Machine,
-  type Standing,
   type Survey,
+  sharedLinks,
 } from '../../host/lan/index.ts';
 import { isAllocatable } from '../../host/machine/poolAddresses.ts';
 import { routeModeOf } from '../../host/network/index.ts';
@@ -65,7 +65,7 @@ interface TaskDependencies {
  */
 export function watchLan(parts: Dependencies, { kernel, telling }: TaskDependencies): Tasks['lan'] {
   const { findings } = parts;
-  let links = linksOf(parts.pools, findings.localNetwork);
+  let links = sharedLinks(parts.pools, findings.localNetwork);
   let isStopped = false;
   const onFindings = ({ machines, proxies }: Findings): void => {
     if (isStopped) return;
@@ -89,7 +89,7 @@ export function watchLan(parts: Dependencies, { kernel, telling }: TaskDependenc
     !isStopped &&
     links.length + findings.foreign.machines.length + findings.foreign.warnings.length > 0;
   const refresh = (): void => {
-    links = linksOf(parts.pools, parts.findings.localNetwork);
+    links = sharedLinks(parts.pools, parts.findings.localNetwork);
     if (isNeeded()) return timer.start();
     timer.stop();
     parts.failedChecks.delete('neighbours');
@@ -146,7 +146,7 @@ function createLanSurvey(
     {
       kernel: hostKernel,
       links,
-      standings: () => createAddressClassifier(parts),
+      usageLookup: () => createAddressClassifier(parts),
       async macsOf(pool, address) {
         const holder = holderOf(parts, pool, address);
         return holder && macsOf(formatAddress(address), holder);
@@ -162,7 +162,7 @@ function createLanSurvey(
 
 function createAddressClassifier(
   parts: Dependencies,
-): (pool: string, address: Address) => Standing {
+): (pool: string, address: Address) => AddressUsage {
   const { holdings } = parts.shell.state.register.value.estate;
   // Skip space in hold-down. A forgotten member's container may answer there, which the hold-down probe reports.
   const owned = holdings

@@ -1,7 +1,7 @@
 /** Watches the containers of this host during and after a migration. */
 
 import { formatAddress, type Prefix } from '@hedgerow/core/address';
-import { addressesHere, addressesOfHost, inSandboxes } from '../../host/leaks/index.ts';
+import { addressesInSandboxes, addressesOfHost, liveAddressPaths } from '../../host/leaks/index.ts';
 import {
   holdOrphans,
   holdRemainingOrphans,
@@ -34,7 +34,7 @@ export function watchHeldAddresses(parts: Dependencies): Tasks['migrationHolds']
   let absentSinceMs = new Map<string, number>();
   async function check(): Promise<void> {
     const poolsWithHolds = parts.pools.filter(({ name }) => heldPrefixes(parts, name).length > 0);
-    const observed = poolsWithHolds.length === 0 ? undefined : await addressesHere();
+    const observed = poolsWithHolds.length === 0 ? undefined : await liveAddressPaths();
     parts.reports.migrationProblem = observed?.ok === false ? observed.error.message : undefined;
     const [before, nowMs] = [absentSinceMs, parts.env.nowMs];
     absentSinceMs = new Map();
@@ -42,7 +42,10 @@ export function watchHeldAddresses(parts: Dependencies): Tasks['migrationHolds']
     const live = new Set([...observed.value.keys(), ...addressesOfHost()]);
     for (const pool of poolsWithHolds) {
       const all = heldPrefixes(parts, pool.name);
-      const sandboxAddresses = await inSandboxes(runLocation(parts), all.map(formatAddress));
+      const sandboxAddresses = await addressesInSandboxes(
+        runLocation(parts),
+        all.map(formatAddress),
+      );
       if (isImporting(parts, pool.name)) continue;
       const held = all.filter((address) => {
         const text = formatAddress(address);

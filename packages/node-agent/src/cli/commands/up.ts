@@ -1,7 +1,7 @@
 /** `hedgerow up` and `down`: the whole set-up of a host in one command, and its removal. */
 
 import type { Command } from 'commander';
-import { modeOfUp } from '../../host/network/index.ts';
+import { defaultUpMode } from '../../host/network/index.ts';
 import { daemonOptions, initOptions, nodeOptions } from '../config/index.ts';
 import { tokenOptions, waitOption } from '../joining.ts';
 import { collect } from '../options.ts';
@@ -10,7 +10,7 @@ import type { CommandSpec } from './types.ts';
 
 /** The options that `up` stores unless the user sets them. */
 const upDefaults: Readonly<Record<string, string>> = {
-  routes: modeOfUp.name,
+  routes: defaultUpMode.name,
   forwarding: 'on',
   dns: 'on for a new host that has dnsmasq',
 };

@@ -8,8 +8,8 @@ import { dnsProbePath } from '@hedgerow/core/internal/podNames';
 import { apiSocketPath, callAgent } from '../../api/index.ts';
 import { noticesOf } from '../../contract/notices.ts';
 import type { NodeReport } from '../../contract/status.ts';
-import { forwardingSwitches, readSwitch } from '../../host/machine/forwarding.ts';
-import { publishedState, routeModeOf, scriptFile, thisKernel } from '../../host/network/index.ts';
+import { forwardingSysctls, readSysctl } from '../../host/machine/forwarding.ts';
+import { publishedState, realKernel, routeModeOf, scriptFile } from '../../host/network/index.ts';
 import { checkStateDirectory, openState } from '../../store/index.ts';
 import { version } from '../../support/version.ts';
 import type { Config } from '../config/index.ts';
@@ -64,7 +64,7 @@ export async function gatherFacts(
     lookup: existsSync(dnsProbePath(config.run))
       ? await lookUp(hostNamespace, ['127.0.0.1'])
       : undefined,
-    transitDrops: await gatherTransitDrops(thisKernel, publishedState(config.run)?.state),
+    transitDrops: await gatherTransitDrops(realKernel, publishedState(config.run)?.state),
     pluginAdvice: installAdvice(host, ['cni-plugins']),
   };
   return {
@@ -101,7 +101,7 @@ async function gatherNode(config: Config, cniDirs: CniDirectories, host: Host): 
     gatherKernel(config.run, agent.status !== undefined),
   ]);
   const bridges = cni.networks.flatMap(({ bridge }) => bridge ?? []).map(bridgeSysctls);
-  const names = [...Object.values(forwardingSwitches), ...bridges.flatMap((b) => [b.arp, b.delay])];
+  const names = [...Object.values(forwardingSysctls), ...bridges.flatMap((b) => [b.arp, b.delay])];
   return {
     config,
     version,
@@ -119,7 +119,7 @@ async function gatherNode(config: Config, cniDirs: CniDirectories, host: Host): 
     run: inspectDirectory(config.run, () => runDirProblem(config.run)),
     pools,
     overlaps,
-    sysctls: Object.fromEntries(names.map((name) => [name, readSwitch(name)])),
+    sysctls: Object.fromEntries(names.map((name) => [name, readSysctl(name)])),
     firewall,
     unloadableRulesets: unloadableRulesets(host),
     routes,

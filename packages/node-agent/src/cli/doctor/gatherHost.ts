@@ -20,10 +20,10 @@ import {
   hostRoutes,
   isBlockBridge,
   isPodBridge,
-  neighbourhood,
   orphanedRouteWarnings,
   overlapWarnings,
-  tableOf,
+  poolRouteTable,
+  readLocalNetwork,
   withDriverBridges,
 } from '../../host/network/index.ts';
 import {
@@ -110,7 +110,7 @@ export async function overlapsOf(
   run: string,
 ): Promise<Facts['overlaps']> {
   try {
-    const hostNetworks = await neighbourhood();
+    const hostNetworks = await readLocalNetwork();
     const isOpen = openBlockCheck(run, readBootId());
     const networks = withDriverBridges(hostNetworks.networks, stateDir).filter(
       (one) => !pools.some((pool) => isPodBridge(one, pool) || isBlockBridge(one, pool, isOpen)),
@@ -133,7 +133,7 @@ export async function overlapsOf(
 /** Counts the routes into these pools that Hedgerow agents have installed on this host. */
 export async function countLocalRoutes(pools: readonly Pool[]): Promise<Facts['routes']> {
   try {
-    return { count: (await tableOf(() => pools).list()).length };
+    return { count: (await poolRouteTable(() => pools).list()).length };
   } catch (error) {
     return { count: 0, problem: (error as Error).message };
   }

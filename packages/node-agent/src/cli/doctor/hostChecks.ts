@@ -5,9 +5,9 @@ import { prefixOf } from '@hedgerow/core/address';
 import type { Pool } from '@hedgerow/core/pool';
 import { defaultExportTable } from '../../contract/routing.ts';
 import type { Status } from '../../contract/status.ts';
-import { forwardingSwitches } from '../../host/machine/forwarding.ts';
+import { forwardingSysctls } from '../../host/machine/forwarding.ts';
 import { routeModeOf } from '../../host/network/index.ts';
-import { carrierOf, innerPort } from '../../host/network/tunnel/carrier.ts';
+import { innerPort, wireguardDeviceName } from '../../host/network/tunnel/carrier.ts';
 import { familyOf } from '../../support/addresses.ts';
 import { plural, shellQuote } from '../../support/text.ts';
 import type { Facts } from './facts.ts';
@@ -31,7 +31,7 @@ export function checkForwarding({ pools, sysctls }: Facts): readonly Finding[] {
   const families = new Set(routed.map(({ prefix }) => familyOf(prefix)));
   if (families.size === 0) families.add(4);
   return [...families].sort().map((family) => {
-    const name = forwardingSwitches[family];
+    const name = forwardingSysctls[family];
     if (sysctls[name] !== '0') return okFinding(`${name} is on`);
     return fault('forwarding-off', 'sysctl', { family, setting: name });
   });
@@ -112,7 +112,7 @@ function checkProbe(
     'check that its containers have a default route. Use routes: vxlan if the network between the hosts drops pool addresses';
   if (tunnel) hint = `allow UDP port ${tunnel.port} between the hosts, in both directions`;
   if (tunnel?.encrypted && tunnel.endpoints?.every(({ hasHandshake }) => hasHandshake))
-    hint = `check that both firewalls accept UDP port ${innerPort(tunnel.port)} on ${carrierOf(tunnel.device)}. firewalld needs StrictForwardPorts=no`;
+    hint = `check that both firewalls accept UDP port ${innerPort(tunnel.port)} on ${wireguardDeviceName(tunnel.device)}. firewalld needs StrictForwardPorts=no`;
   if (routeModeOf({ routes }).exportsBlocks)
     hint = `check on both hosts that BIRD or FRR runs, announces kernel table ${defaultExportTable} (or your export-table), and installs the routes that it learns`;
   const underlay = tunnel?.endpoints?.some(({ address }) => isIP(address) === 6) ? 6 : 4;

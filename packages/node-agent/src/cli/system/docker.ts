@@ -4,7 +4,7 @@ import { type Result, refuse } from '@hedgerow/core';
 import { overlaps, prefixOf } from '@hedgerow/core/address';
 import type { PoolReport } from '../../contract/pools.ts';
 import { bridgeName, tunnelDevice } from '../../host/network/index.ts';
-import { rowsOf } from '../../host/network/kernel/runIp.ts';
+import { parseJsonRows } from '../../host/network/kernel/runIp.ts';
 import { defaultEngine, defaultSocket } from '../../integrations/docker/places.ts';
 import { fitsPool } from '../../integrations/docker/poolId.ts';
 import { familyOf } from '../../support/addresses.ts';
@@ -56,7 +56,7 @@ function hasDaemon(host: Host): boolean {
 export async function findDocker(host: Host): Promise<readonly Runtime[]> {
   if (!hasDaemon(host)) return [];
   const listed = await inspectNetworks(host);
-  const networks = listed.ok ? rowsOf<Network>(listed.value) : [];
+  const networks = listed.ok ? parseJsonRows<Network>(listed.value) : [];
   const others = networks.filter(({ IPAM }) => IPAM.Driver !== 'hedgerow');
   const ownNetworks = networks.filter((each) => !others.includes(each));
   const stored = await Promise.all(ownNetworks.map((each) => describe(host, each)));

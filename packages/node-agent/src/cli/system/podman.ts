@@ -1,6 +1,6 @@
 /** Detects Podman, and creates its network: with the netavark driver or, for Podman's CNI backend, as a file. */
 import { ok, type Result } from '@hedgerow/core';
-import { rowsOf } from '../../host/network/kernel/runIp.ts';
+import { parseJsonRows } from '../../host/network/kernel/runIp.ts';
 import { cniRuntime, image, link, pluginLink } from './cni.ts';
 import type { CniFiles } from './cniFiles.ts';
 import type { Host } from './host.ts';
@@ -48,7 +48,7 @@ export async function findPodman(host: Host, files: CniFiles): Promise<readonly 
   if (backend === 'cni') return [await cniRuntime(host, files, podmanIdentity)];
   const listed = await host.exec('podman', 'network', 'ls', '--format=json');
   if (!listed.ok) return [unreachableRuntime(listed.error.message)];
-  const networks = rowsOf<PodmanNetwork>(listed.value);
+  const networks = parseJsonRows<PodmanNetwork>(listed.value);
   if (/^4\.[0-4]\./.test(version)) return [netavarkRuntime(networks, tooOldText)];
   const isTaken = networks.some(
     ({ name, driver }) => name === networkName && driver !== 'hedgerow',

@@ -10,7 +10,7 @@ import {
   parseAddress,
   prefixOf,
 } from '@hedgerow/core/address';
-import { rowsOf } from '../../host/network/kernel/runIp.ts';
+import { parseJsonRows } from '../../host/network/kernel/runIp.ts';
 import type { Host } from './host.ts';
 
 /** A range that something other than Hedgerow uses. */
@@ -44,7 +44,7 @@ export function parseRanges(text: string, user: string, importer?: string): read
 export async function hostRanges(host: Host): Promise<Result<readonly UsedRange[]>> {
   const listed = await host.exec('ip', '-json', 'route', 'show', 'table', 'all');
   if (!listed.ok) return listed;
-  const routes = rowsOf<{ dst: string; dev?: string; gateway?: string }>(listed.value)
+  const routes = parseJsonRows<{ dst: string; dev?: string; gateway?: string }>(listed.value)
     .flatMap(({ dst, dev = 'no device', gateway }) =>
       parseRanges(asCidr(dst), `a route on ${dev}`).map((range) => ({
         ...range,

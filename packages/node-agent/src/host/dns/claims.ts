@@ -30,20 +30,20 @@ export interface MemberNames {
   readonly replies?: number;
 }
 
-/** The result of `settleClaims`. */
-export interface Settlement {
+/** The result of `resolveClaims`. */
+export interface ResolvedClaims {
   /** The claims to pass to the next call. */
   readonly claims: readonly NameClaim[];
   /** The names that must not resolve, each with its competing claims. */
   readonly withheld: ReadonlyMap<string, readonly NameClaim[]>;
   /** The names that now lead to another project than before, each with the former claim and the present one. */
-  readonly passed: ReadonlyMap<string, readonly NameClaim[]>;
+  readonly reassigned: ReadonlyMap<string, readonly NameClaim[]>;
 }
 
 const hourMs = 3_600_000;
 
 /** How long a claim lasts after the last container with the name was removed. */
-export const claimMs: Readonly<Record<'least' | 'withClients' | 'remembered', number>> = {
+export const claimTtlMs: Readonly<Record<'least' | 'withClients' | 'remembered', number>> = {
   /** This covers a redeployment. */
   least: hourMs / 4,
   /** This applies if the name led to the project, and the project still has containers, which may be its clients. */
@@ -66,14 +66,14 @@ export interface MemberFacts {
 }
 
 /** What the members' lists say at one moment. */
-interface Present {
+interface MemberSnapshot {
   /** The claims of running containers, by `keyOf`. */
   readonly running: ReadonlyMap<string, NameClaim>;
   readonly stopped: ReadonlySet<string>;
   /** The projects that have any container. */
   readonly projects: ReadonlySet<string>;
   /** The members whose projects are unknown. */
-  readonly untold: ReadonlySet<string>;
+  readonly unreported: ReadonlySet<string>;
   readonly unreachable: ReadonlySet<string>;
   readonly nowMs: number;
 }
@@ -82,45 +82,45 @@ interface Present {
  * Updates the claims from the members' lists, and finds the names that more than one project claims. `received` has the
  * claims that other members have sent since the previous call.
  */
-export function settleClaims(
+export function resolveClaims(
   previous: readonly NameClaim[],
   facts: MemberFacts,
   received: readonly NameClaim[],
-): Settlement {
-  const present = presentIn(facts);
-  const all = new Map(previous.map((claim) => [keyOf(claim), renewed(claim, present)]));
+): ResolvedClaims {
+  const snapshot = takeSnapshot(facts);
+  const all = new Map(previous.map((claim) => [keyOf(claim), renewClaim(claim, snapshot)]));
   for (const claim of received)
-    all.set(keyOf(claim), merged(all.get(keyOf(claim)), claim, present));
-  for (const [key, claim] of present.running) if (!all.has(key)) all.set(key, claim);
-  const recent = [...all.values()].filter((each) => ageOf(each, present) < claimMs.remembered);
-  const isRunning = (claim: NameClaim): boolean => present.running.has(keyOf(claim));
+    all.set(keyOf(claim), mergeClaims(all.get(keyOf(claim)), claim, snapshot));
+  for (const [key, claim] of snapshot.running) if (!all.has(key)) all.set(key, claim);
+  const recent = [...all.values()].filter((each) => ageMs(each, snapshot) < claimTtlMs.remembered);
+  const isRunning = (claim: NameClaim): boolean => snapshot.running.has(keyOf(claim));
   const claims: NameClaim[] = [];
   const withheld = new Map<string, readonly NameClaim[]>();
-  const passed = new Map<string, readonly NameClaim[]>();
-  for (const [name, rivals] of Map.groupBy(recent, (claim) => claim.name)) {
-    const standing = rivals.filter((claim) => stands(claim, present));
-    if (standing.length > 1) withheld.set(name, standing);
-    const served = standing.length === 1 ? standing.find(isRunning) : undefined;
-    const former = rivals.findLast((claim) => claim !== served && claim.wasServed);
-    if (served && former) passed.set(name, [former, served]);
-    for (const claim of rivals)
-      if (rivals.length > 1 || mayCollide(claim))
+  const reassigned = new Map<string, readonly NameClaim[]>();
+  for (const [name, nameClaims] of Map.groupBy(recent, (claim) => claim.name)) {
+    const activeClaims = nameClaims.filter((claim) => isClaimActive(claim, snapshot));
+    if (activeClaims.length > 1) withheld.set(name, activeClaims);
+    const served = activeClaims.length === 1 ? activeClaims.find(isRunning) : undefined;
+    const former = nameClaims.findLast((claim) => claim !== served && claim.wasServed);
+    if (served && former) reassigned.set(name, [former, served]);
+    for (const claim of nameClaims)
+      if (nameClaims.length > 1 || mayCollide(claim))
         claims.push(claim === served ? { ...claim, wasServed: true } : claim);
   }
-  claims.sort((a, b) => ageOf(a, present) - ageOf(b, present));
-  return { claims: claims.slice(0, maxClaims), withheld, passed };
+  claims.sort((a, b) => ageMs(a, snapshot) - ageMs(b, snapshot));
+  return { claims: claims.slice(0, maxClaims), withheld, reassigned };
 }
 
 function keyOf({ name, project }: Pick<NameClaim, 'name' | 'project'>): string {
   return `${name} ${project}`;
 }
 
-function presentIn({ byMember, nowMs, isReachable }: MemberFacts): Present {
+function takeSnapshot({ byMember, nowMs, isReachable }: MemberFacts): MemberSnapshot {
   const running = new Map<string, NameClaim>();
-  const [stopped, projects, untold] = [new Set<string>(), new Set<string>(), new Set<string>()];
+  const [stopped, projects, unreported] = [new Set<string>(), new Set<string>(), new Set<string>()];
   for (const [member, reported] of byMember) {
     if (reported.projects === undefined) {
-      untold.add(member);
+      unreported.add(member);
       continue;
     }
     for (const { name: project, stopped: names } of reported.projects) {
@@ -128,69 +128,74 @@ function presentIn({ byMember, nowMs, isReachable }: MemberFacts): Present {
       for (const name of names) stopped.add(keyOf({ name, project }));
     }
     const projectOf = projectsByAddress(reported.projects);
-    const withNetwork = new Set(
+    const projectsWithNetwork = new Set(
       reported.projects.flatMap((each) => (each.hasOwnNetwork ? each.name : [])),
     );
     for (const [name, address] of reported.records) {
       const claim = { name, project: projectOf.get(address) ?? noProject, wasServed: false };
       const earlier = running.get(keyOf(claim));
       const members = new Set(earlier?.members).add(member);
-      const hasOwnNetwork = withNetwork.has(claim.project) && earlier?.hasOwnNetwork !== false;
+      const hasOwnNetwork =
+        projectsWithNetwork.has(claim.project) && earlier?.hasOwnNetwork !== false;
       running.set(keyOf(claim), { ...claim, members: [...members], hasOwnNetwork });
     }
   }
   const unreachable = new Set([...byMember.keys()].filter((member) => !isReachable(member)));
-  return { running, stopped, projects, untold, unreachable, nowMs };
+  return { running, stopped, projects, unreported, unreachable, nowMs };
 }
 
 /**
  * A stopped container keeps a claim but makes none, so that a project that was stopped long ago disturbs no other. A
  * member that has not answered since this agent's start keeps its claims too.
  */
-function renewed({ goneAt, ...claim }: NameClaim, present: Present): NameClaim {
-  const running = present.running.get(keyOf(claim));
+function renewClaim({ goneAt, ...claim }: NameClaim, snapshot: MemberSnapshot): NameClaim {
+  const running = snapshot.running.get(keyOf(claim));
   if (running !== undefined)
     return { ...claim, members: running.members, hasOwnNetwork: running.hasOwnNetwork };
   const isRetained =
-    present.stopped.has(keyOf(claim)) ||
-    wentWithHost({ ...claim, goneAt }, present) ||
-    (goneAt === undefined && claim.members.some((member) => present.untold.has(member)));
-  return isRetained ? claim : { ...claim, goneAt: goneAt ?? present.nowMs };
+    snapshot.stopped.has(keyOf(claim)) ||
+    vanishedWithHost({ ...claim, goneAt }, snapshot) ||
+    (goneAt === undefined && claim.members.some((member) => snapshot.unreported.has(member)));
+  return isRetained ? claim : { ...claim, goneAt: goneAt ?? snapshot.nowMs };
 }
 
 /**
  * True if the name led to containers that disappeared shortly before their host became unreachable. They may return with
  * it: a host that shuts down stops its Podman containers first, which looks like their removal.
  */
-function wentWithHost(claim: NameClaim, present: Present): boolean {
-  const isHostOff = claim.members.some((member) => present.unreachable.has(member));
-  return isHostOff && claim.wasServed && ageOf(claim, present) < claimMs.least;
+function vanishedWithHost(claim: NameClaim, snapshot: MemberSnapshot): boolean {
+  const isHostOff = claim.members.some((member) => snapshot.unreachable.has(member));
+  return isHostOff && claim.wasServed && ageMs(claim, snapshot) < claimTtlMs.least;
 }
 
 /** Combines this host's claim with another member's. The one that lasts longer wins, so that all hosts wait alike. */
-function merged(own: NameClaim | undefined, received: NameClaim, present: Present): NameClaim {
-  const other = renewed(received, present);
+function mergeClaims(
+  own: NameClaim | undefined,
+  received: NameClaim,
+  snapshot: MemberSnapshot,
+): NameClaim {
+  const other = renewClaim(received, snapshot);
   if (own === undefined) return other;
   const isLater = (received.goneAt ?? 0) > (own.goneAt ?? Number.POSITIVE_INFINITY) + toleranceMs;
-  const longer = other.goneAt === undefined || isLater ? other : own;
+  const longerLivedClaim = other.goneAt === undefined || isLater ? other : own;
   return {
-    ...longer,
+    ...longerLivedClaim,
     wasServed: own.wasServed || other.wasServed,
     hasOwnNetwork: own.hasOwnNetwork ?? other.hasOwnNetwork,
   };
 }
 
-function ageOf({ goneAt }: NameClaim, { nowMs }: Present): number {
+function ageMs({ goneAt }: NameClaim, { nowMs }: MemberSnapshot): number {
   return nowMs - (goneAt ?? nowMs);
 }
 
 /** True if the claim keeps other projects from the name. Removing a project that came second frees the name at once. */
-function stands(claim: NameClaim, present: Present): boolean {
+function isClaimActive(claim: NameClaim, snapshot: MemberSnapshot): boolean {
   if (claim.goneAt === undefined) return true;
-  const hasContainers = present.projects.has(claim.project);
+  const hasContainers = snapshot.projects.has(claim.project);
   if (!claim.wasServed && !hasContainers) return false;
-  const lastsMs = claim.wasServed && hasContainers ? claimMs.withClients : claimMs.least;
-  return ageOf(claim, present) < lastsMs;
+  const ttlMs = claim.wasServed && hasContainers ? claimTtlMs.withClients : claimTtlMs.least;
+  return ageMs(claim, snapshot) < ttlMs;
 }
 
 /**
@@ -199,6 +204,6 @@ function stands(claim: NameClaim, present: Present): boolean {
  */
 function mayCollide({ name, project }: NameClaim): boolean {
   if (project === noProject || /^[0-9a-f]{12}$/.test(name)) return false;
-  const isOfContainer = /[-_](\d+|[0-9a-f]{12})$/.test(name) && name.startsWith(project);
-  return !isOfContainer && !name.endsWith(`.${project}`);
+  const isContainerName = /[-_](\d+|[0-9a-f]{12})$/.test(name) && name.startsWith(project);
+  return !isContainerName && !name.endsWith(`.${project}`);
 }

@@ -4,7 +4,7 @@ import { removeDurably, writeDurably } from '../../support/disk.ts';
 import { textOrEmpty } from '../../support/files.ts';
 import type { NameClaim } from './claims.ts';
 
-const shape = z.array(
+const claimsSchema = z.array(
   z.object({
     name: z.string(),
     project: z.string(),
@@ -15,14 +15,14 @@ const shape = z.array(
   }),
 );
 
-function pathIn(stateDir: string): string {
+function claimsPath(stateDir: string): string {
   return `${stateDir}/name-claims.json`;
 }
 
 /** Reads the stored claims. A missing or malformed file yields none, and running containers then claim their names again. */
 export function readClaims(stateDir: string): readonly NameClaim[] {
   try {
-    return shape.parse(JSON.parse(textOrEmpty(pathIn(stateDir))));
+    return claimsSchema.parse(JSON.parse(textOrEmpty(claimsPath(stateDir))));
   } catch {
     return [];
   }
@@ -31,10 +31,11 @@ export function readClaims(stateDir: string): readonly NameClaim[] {
 /** Stores the claims if they have changed. It throws if the file cannot be written. */
 export function writeClaims(stateDir: string, claims: readonly NameClaim[]): void {
   const text = JSON.stringify(claims);
-  if (text !== (textOrEmpty(pathIn(stateDir)) || '[]')) writeDurably(pathIn(stateDir), text, 0o600);
+  if (text !== (textOrEmpty(claimsPath(stateDir)) || '[]'))
+    writeDurably(claimsPath(stateDir), text, 0o600);
 }
 
 /** Removes the stored claims, which mean nothing to another cluster. */
 export function removeClaims(stateDir: string): void {
-  removeDurably(pathIn(stateDir));
+  removeDurably(claimsPath(stateDir));
 }

@@ -5,7 +5,7 @@ import { noProject } from './names.ts';
 export type Labels = Readonly<Record<string, string | undefined>>;
 
 /** What other hosts learn of a container besides its names and project. `Project` explains both. */
-export interface Traits {
+export interface ContainerTraits {
   readonly isStateful: boolean;
   readonly hasOwnNetwork: boolean;
 }

@@ -5,13 +5,13 @@
  */
 /// <reference lib="es2024.collection" />
 import type { MemberFacts } from './claims.ts';
-import { type Copy, copyOn, type Holder, type PresenceFacts } from './copyState.ts';
+import { type Holder, memberCopy, type PresenceFacts, type ServiceCopy } from './copyState.ts';
 import { type NameRecord, noProject, projectsByAddress } from './names.ts';
 import { maxSentCopies, type SentCopy, type Service } from './sentCopies.ts';
 
 /** The copies of one name of a project. */
-export interface Copies extends Service {
-  readonly copies: readonly Copy[];
+export interface ServiceCopies extends Service {
+  readonly copies: readonly ServiceCopy[];
   /** The member whose copy this host serves. If that copy is removed while no other runs, the choice waits for its return. */
   readonly chosen: string;
 }
@@ -24,34 +24,42 @@ export interface CopyFacts extends PresenceFacts {
   /** The records that this host has served so far. */
   readonly servedBefore: MemberRecords;
   /** The result of the previous `chooseCopies`. */
-  readonly copiesBefore: readonly Copies[];
+  readonly copiesBefore: readonly ServiceCopies[];
 }
 
 /** Chooses a copy for each stateful name on several members. */
-export function chooseCopies(facts: CopyFacts): readonly Copies[] {
+export function chooseCopies(facts: CopyFacts): readonly ServiceCopies[] {
   const holders = Map.groupBy(holdersIn(facts), ({ name }) => name);
   const sent = [...facts.byMember.values()].flatMap(({ copies = [] }) => copies);
   const shared = [...holders.values()]
     .filter((all) => all.some(({ member }) => member !== all[0]?.member))
     .flatMap((all) => all.filter(({ isStateful }) => isStateful))
     .map(({ name, project = noProject }) => ({ name, project }));
-  const services = new Map([...facts.copiesBefore, ...sent, ...shared].map(keyed));
-  const before = new Map(facts.copiesBefore.map(keyed));
+  const services = new Map([...facts.copiesBefore, ...sent, ...shared].map(toMapEntry));
+  const before = new Map(facts.copiesBefore.map(toMapEntry));
   const reported = Map.groupBy(sent, keyOf);
   const servedBy = servedMembers(facts.servedBefore, [...services.values()]);
-  return [...services].flatMap(([key, { name, project }]): Copies[] => {
-    const own = (holders.get(name) ?? []).filter((each) => (each.project ?? project) === project);
-    if (areReplicas(own, facts)) return [];
+  return [...services].flatMap(([key, { name, project }]): ServiceCopies[] => {
+    const serviceHolders = (holders.get(name) ?? []).filter(
+      (each) => (each.project ?? project) === project,
+    );
+    if (areReplicas(serviceHolders, facts)) return [];
     const previous = before.get(key);
-    const copies = copiesOf({ name, project }, own, previous, reported.get(key) ?? [], facts);
+    const copies = copiesOf(
+      { name, project },
+      serviceHolders,
+      previous,
+      reported.get(key) ?? [],
+      facts,
+    );
     if (copies.length < 2 && !copies.some(isAwaited)) return [];
-    const chosen = choose(copies, servedBy.get(name) ?? [], previous?.chosen, facts.self);
+    const chosen = chooseMember(copies, servedBy.get(name) ?? [], previous?.chosen, facts.self);
     return chosen === undefined ? [] : [{ name, project, copies, chosen }];
   });
 }
 
 /** Lists this member's copies, and those of the same services that do not run. */
-export function copiesToSend(all: readonly Copies[], self: string): readonly SentCopy[] {
+export function copiesToSend(all: readonly ServiceCopies[], self: string): readonly SentCopy[] {
   return all
     .filter(({ copies }) => copies.some(({ member }) => member === self))
     .flatMap(({ name, project, copies }) =>
@@ -63,7 +71,7 @@ export function copiesToSend(all: readonly Copies[], self: string): readonly Sen
 }
 
 /** True for a copy that does not run, and keeps its clients. */
-function isAwaited({ state, firstSeenIn }: Copy): boolean {
+function isAwaited({ state, firstSeenIn }: ServiceCopy): boolean {
   return state !== 'running' && firstSeenIn === undefined;
 }
 
@@ -71,7 +79,7 @@ function keyOf({ name, project }: Service): string {
   return `${name} ${project}`;
 }
 
-function keyed<T extends Service>(service: T): [string, T] {
+function toMapEntry<T extends Service>(service: T): [string, T] {
   return [keyOf(service), service];
 }
 
@@ -111,20 +119,20 @@ function areReplicas(holders: readonly Holder[], { isReachable }: MemberFacts): 
 function copiesOf(
   service: Service,
   holders: readonly Holder[],
-  previous: Copies | undefined,
+  previous: ServiceCopies | undefined,
   reported: readonly SentCopy[],
   facts: PresenceFacts,
-): readonly Copy[] {
+): readonly ServiceCopy[] {
   const known = previous?.copies ?? [];
   const members = new Set([...holders, ...known, ...reported].map(({ member }) => member));
   return [...members].sort().flatMap((member) => {
-    const isOn = (each: { readonly member: string }): boolean => each.member === member;
+    const isOnMember = (each: { readonly member: string }): boolean => each.member === member;
     const evidence = {
-      holder: holders.find(isOn),
-      before: known.find(isOn),
-      reported: reported.find(isOn),
+      holder: holders.find(isOnMember),
+      before: known.find(isOnMember),
+      reported: reported.find(isOnMember),
     };
-    return copyOn(member, service, evidence, facts) ?? [];
+    return memberCopy(member, service, evidence, facts) ?? [];
   });
 }
 
@@ -132,8 +140,8 @@ function copiesOf(
  * Chooses this host's copy if it runs, or else the one that its clients have used. A host that has yet to choose does
  * not guess that a running copy has the right data while another is stopped.
  */
-function choose(
-  copies: readonly Copy[],
+function chooseMember(
+  copies: readonly ServiceCopy[],
   served: readonly string[],
   chosenBefore: string | undefined,
   self: string,

@@ -2,7 +2,7 @@
 import * as z from 'zod';
 import { removeDurably, writeDurably } from '../../support/disk.ts';
 import { textOrEmpty } from '../../support/files.ts';
-import type { Copies } from './copies.ts';
+import type { ServiceCopies } from './copies.ts';
 
 const copy = z.object({
   member: z.string(),
@@ -12,34 +12,35 @@ const copy = z.object({
   state: z.enum(['running', 'stopped', 'unreachable']),
   bootingSince: z.number().optional(),
 });
-const shape = z.array(
+const copiesSchema = z.array(
   z.object({ name: z.string(), project: z.string(), copies: z.array(copy), chosen: z.string() }),
 );
 
-function pathIn(stateDir: string): string {
+function copiesPath(stateDir: string): string {
   return `${stateDir}/name-copies.json`;
 }
 
 /** Reads the stored choices. A missing or malformed file yields none, and the host then learns the copies from their members. */
-export function readCopies(stateDir: string): readonly Copies[] {
+export function readCopies(stateDir: string): readonly ServiceCopies[] {
   try {
-    return shape.parse(JSON.parse(textOrEmpty(pathIn(stateDir))));
+    return copiesSchema.parse(JSON.parse(textOrEmpty(copiesPath(stateDir))));
   } catch {
     return [];
   }
 }
 
 /** Stores the copies that are proven to have run together, if they have changed. It throws if the file cannot be written. */
-export function writeCopies(stateDir: string, all: readonly Copies[]): void {
-  const proven = all.map((each) => ({
+export function writeCopies(stateDir: string, all: readonly ServiceCopies[]): void {
+  const provenCopies = all.map((each) => ({
     ...each,
     copies: each.copies.filter(({ firstSeenIn }) => firstSeenIn === undefined),
   }));
-  const text = JSON.stringify(proven);
-  if (text !== (textOrEmpty(pathIn(stateDir)) || '[]')) writeDurably(pathIn(stateDir), text, 0o600);
+  const text = JSON.stringify(provenCopies);
+  if (text !== (textOrEmpty(copiesPath(stateDir)) || '[]'))
+    writeDurably(copiesPath(stateDir), text, 0o600);
 }
 
 /** Removes the stored choices, if there are any. */
 export function removeCopies(stateDir: string): void {
-  if (textOrEmpty(pathIn(stateDir)) !== '') removeDurably(pathIn(stateDir));
+  if (textOrEmpty(copiesPath(stateDir)) !== '') removeDurably(copiesPath(stateDir));
 }

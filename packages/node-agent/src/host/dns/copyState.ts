@@ -3,7 +3,7 @@ import type { MemberFacts, MemberNames } from './claims.ts';
 import type { Container, SentCopy, Service } from './sentCopies.ts';
 
 /** One member's copy of a service. */
-export interface Copy extends Container {
+export interface ServiceCopy extends Container {
   readonly member: string;
   readonly state: 'running' | 'stopped' | 'unreachable';
   /**
@@ -27,9 +27,9 @@ export interface Holder {
 /** What this host knows of its own containers beyond its list of names. */
 export interface OwnContainers {
   /** Returns the running container that has this address. */
-  at(address: string): Container | undefined;
+  runningAt(address: string): Container | undefined;
   /** Returns the stopped container of a service. `before` is the one that this host last saw. */
-  stopped(service: Service, before: Container | undefined): Container | undefined;
+  findStopped(service: Service, before: Container | undefined): Container | undefined;
 }
 
 /** What a host needs to tell the state of a copy. */
@@ -39,23 +39,23 @@ export interface PresenceFacts extends MemberFacts {
 }
 
 /** The evidence for a copy on one member. */
-interface Evidence {
+interface CopyEvidence {
   readonly holder: Holder | undefined;
-  readonly before: Copy | undefined;
+  readonly before: ServiceCopy | undefined;
   /** The copy as any member has reported it. */
   readonly reported: SentCopy | undefined;
 }
 
 /** After a boot, 0.5.0 lists no container until Docker runs. Its copies count as stopped for this long. */
-export const bootMs = 300_000;
+export const bootGraceMs = 300_000;
 
 /** Returns a member's copy of a service, or undefined if it has none. */
-export function copyOn(
+export function memberCopy(
   member: string,
   service: Service,
-  evidence: Evidence,
+  evidence: CopyEvidence,
   facts: PresenceFacts,
-): Copy | undefined {
+): ServiceCopy | undefined {
   const names = facts.byMember.get(member);
   if (names === undefined) return undefined;
   if (member === facts.self) return ownCopy(service, names, evidence, facts);
@@ -65,7 +65,7 @@ export function copyOn(
       each.member === member && each.name === service.name && each.project === service.project,
   );
   const { container, runtime } =
-    selfReported ?? before ?? reported ?? containerIn(names, holder, service);
+    selfReported ?? before ?? reported ?? findContainer(names, holder, service);
   const isReachable = facts.isReachable(member);
   const { replies = 0 } = names;
   const firstSeenIn = before === undefined ? replies : before.firstSeenIn;
@@ -92,13 +92,13 @@ export function copyOn(
 function ownCopy(
   service: Service,
   names: MemberNames,
-  { holder, before }: Evidence,
+  { holder, before }: CopyEvidence,
   { self, own }: PresenceFacts,
-): Copy | undefined {
+): ServiceCopy | undefined {
   const stopped = (): Container | undefined =>
-    own.stopped(service, before) ?? (isListedAsStopped(names, service) ? before : undefined);
+    own.findStopped(service, before) ?? (isListedAsStopped(names, service) ? before : undefined);
   const found = holder
-    ? (own.at(holder.address) ?? before ?? containerIn(names, holder, service))
+    ? (own.runningAt(holder.address) ?? before ?? findContainer(names, holder, service))
     : stopped();
   if (found === undefined) return undefined;
   const { container, runtime, id } = found;
@@ -106,7 +106,7 @@ function ownCopy(
 }
 
 /** A member lists a container's own name before its aliases, unless another container has those too. */
-function containerIn(
+function findContainer(
   { records }: MemberNames,
   holder: Holder | undefined,
   service: Service,
@@ -119,13 +119,13 @@ function isListedAsStopped({ projects = [] }: MemberNames, { name, project }: Se
   return projects.some((each) => each.name === project && each.stopped.includes(name));
 }
 
-/** Returns when a member of 0.5.0 came back with an empty list, unless that was more than `bootMs` ago. */
+/** Returns when a member of 0.5.0 came back with an empty list, unless that was more than `bootGraceMs` ago. */
 function bootingSinceOf(
   { copies, projects = [] }: MemberNames,
-  before: Copy | undefined,
+  before: ServiceCopy | undefined,
   nowMs: number,
 ): number | undefined {
   if (copies !== undefined || projects.length > 0) return undefined;
   const since = before?.state === 'unreachable' ? nowMs : before?.bootingSince;
-  return since !== undefined && Math.abs(nowMs - since) < bootMs ? since : undefined;
+  return since !== undefined && Math.abs(nowMs - since) < bootGraceMs ? since : undefined;
 }

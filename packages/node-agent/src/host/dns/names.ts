@@ -63,7 +63,7 @@ export function fromDisplayName(pod: string): string {
 }
 
 /** Groups records by name, and omits invalid names and the addresses beyond the limit. */
-export function listOf(records: readonly NameRecord[]): NameList {
+export function groupByName(records: readonly NameRecord[]): NameList {
   const list = new Map<string, readonly string[]>();
   for (const [name, address] of records) if (isDnsName(name)) addRecord(list, name, address);
   return list;
@@ -75,8 +75,8 @@ export function listOf(records: readonly NameRecord[]): NameList {
  */
 function addRecord(list: Map<string, readonly string[]>, name: string, address: string): boolean {
   const present = list.get(name) ?? [];
-  const ofFamily = present.filter((each) => familyOf(each) === familyOf(address));
-  if (present.includes(address) || ofFamily.length >= dnsLimits.addresses) return false;
+  const sameFamily = present.filter((each) => familyOf(each) === familyOf(address));
+  if (present.includes(address) || sameFamily.length >= dnsLimits.addresses) return false;
   list.set(name, [...present, address]);
   return true;
 }
@@ -89,7 +89,7 @@ export function recordsOf(list: NameList): readonly NameRecord[] {
 }
 
 /** Returns the first entries of a JSON array that fit in `maxBytes`. */
-export function fitting<T>(entries: readonly T[], maxBytes: number): readonly T[] {
+export function truncateToBytes<T>(entries: readonly T[], maxBytes: number): readonly T[] {
   let bytes = 0;
   return entries.filter((entry) => {
     bytes += Buffer.byteLength(JSON.stringify(entry)) + 1;
@@ -98,8 +98,10 @@ export function fitting<T>(entries: readonly T[], maxBytes: number): readonly T[
 }
 
 /** Truncates a member's list of DNS names to the count and size in `dnsLimits`, of which `usedBytes` are taken. */
-export function withinLimits(list: NameList, usedBytes = 0): NameList {
-  return new Map(fitting([...list].slice(0, dnsLimits.names), dnsLimits.listBytes - usedBytes));
+export function truncateToLimits(list: NameList, usedBytes = 0): NameList {
+  return new Map(
+    truncateToBytes([...list].slice(0, dnsLimits.names), dnsLimits.listBytes - usedBytes),
+  );
 }
 
 /**

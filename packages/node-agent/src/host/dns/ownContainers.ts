@@ -4,38 +4,38 @@ import { namesIn } from '../../support/files.ts';
 import type { OwnContainers } from './copyState.ts';
 import type { DockerContainer } from './dockerFile.ts';
 import { addressesOf } from './plainNames.ts';
-import type { Attached } from './podmanClients.ts';
+import type { AttachedContainer } from './podmanClients.ts';
 import type { Container, Service } from './sentCopies.ts';
 
 /** `docker` is undefined until Docker has listed its containers since the boot. */
 export function ownContainers(
   docker: readonly DockerContainer[] | undefined,
-  attached: readonly Attached[],
+  attached: readonly AttachedContainer[],
   podmanStorage = '/var/lib/containers/storage',
 ): OwnContainers {
-  const inPodman = (id: string): boolean =>
+  const existsInPodman = (id: string): boolean =>
     namesIn(podmanStorage).some((folder) =>
       existsSync(`${podmanStorage}/${folder}/${id}/userdata`),
     );
   return {
-    at(address) {
+    runningAt(address) {
       const other = attached.find((each) => each.address === address);
       if (other === undefined)
-        return ofDocker(docker?.find((each) => addressesOf(each).includes(address)));
+        return fromDockerContainer(docker?.find((each) => addressesOf(each).includes(address)));
       const { name: container, id } = other;
-      return inPodman(id) ? { container, runtime: 'podman', id } : { container };
+      return existsInPodman(id) ? { container, runtime: 'podman', id } : { container };
     },
-    stopped(service, before) {
+    findStopped(service, before) {
       const id = before?.id;
       if (id !== undefined)
-        return inPodman(id) && !attached.some((each) => each.id === id) ? before : undefined;
+        return existsInPodman(id) && !attached.some((each) => each.id === id) ? before : undefined;
       if (docker === undefined) return before?.runtime === 'docker' ? before : undefined;
-      return ofDocker(docker.find((each) => isStoppedCopy(each, service)));
+      return fromDockerContainer(docker.find((each) => isStoppedCopy(each, service)));
     },
   };
 }
 
-function ofDocker(found: DockerContainer | undefined): Container | undefined {
+function fromDockerContainer(found: DockerContainer | undefined): Container | undefined {
   return found && { container: found.name, runtime: 'docker' };
 }
 

@@ -7,24 +7,24 @@ import type { DockerContainer } from './dockerFile.ts';
 import { noProject } from './names.ts';
 
 /** A container that a name in our domain leads to. */
-export interface Published {
+export interface PublishedTarget {
   readonly project: string;
   readonly address: string;
 }
 
-/** `client` may get `other` when it asks for `name`, which `meant` has too. */
+/** `client` may get `other` when it asks for `name`, which `intended` has too. */
 export interface Ambiguity {
   readonly client: DockerContainer;
   readonly name: string;
-  readonly meant: DockerContainer;
+  readonly intended: DockerContainer;
   /** `domain` stands for the name in our domain, which the client has in its search list. */
   readonly other: DockerContainer | 'domain';
 }
 
 /** What the agent knows beyond Docker's containers. */
-export interface Surroundings {
+export interface DomainContext {
   isInPool(address: string): boolean;
-  published(name: string): readonly Published[];
+  published(name: string): readonly PublishedTarget[];
 }
 
 interface Holder {
@@ -43,9 +43,9 @@ function isRunning(container: DockerContainer): boolean {
 }
 
 /** Checks each running container that is on one of our networks, or searches our domain. */
-export function ambiguitiesIn(
+export function findAmbiguities(
   containers: readonly DockerContainer[],
-  { isInPool, published }: Surroundings,
+  { isInPool, published }: DomainContext,
 ): readonly Ambiguity[] {
   const byName = [...Map.groupBy(containers.flatMap(holdersOf), ({ name }) => name)];
   const contested = byName.filter(
@@ -57,13 +57,15 @@ export function ambiguitiesIn(
         .filter(({ network }) => client.networks.some((each) => each.name === network))
         .map(({ container }) => container);
       if (visible.includes(client)) return [];
-      const meant = visible.find(({ project }) => project === client.project) ?? visible[0];
-      if (meant === undefined) return [];
-      if (client.searchesDomain && leadsElsewhere(published(name), meant))
-        return [{ client, name, meant, other: 'domain' }];
-      const other = visible.find((each) => each.project !== meant.project && isRunning(each));
+      const intended = visible.find(({ project }) => project === client.project) ?? visible[0];
+      if (intended === undefined) return [];
+      if (client.searchesDomain && resolvesElsewhere(published(name), intended))
+        return [{ client, name, intended, other: 'domain' }];
+      const other = visible.find((each) => each.project !== intended.project && isRunning(each));
       if (other === undefined || client.links.includes(name)) return [];
-      return mayCall(client, meant, containers, isInPool) ? [{ client, name, meant, other }] : [];
+      return mayCall(client, intended, containers, isInPool)
+        ? [{ client, name, intended, other }]
+        : [];
     }),
   );
 }
@@ -77,27 +79,30 @@ function holdersOf(container: DockerContainer): readonly Holder[] {
     );
 }
 
-function leadsElsewhere(published: readonly Published[], meant: DockerContainer): boolean {
-  if (!isRunning(meant)) return published.some(({ project }) => project !== meant.project);
-  const own = addressesOf(meant);
+function resolvesElsewhere(
+  published: readonly PublishedTarget[],
+  intended: DockerContainer,
+): boolean {
+  if (!isRunning(intended)) return published.some(({ project }) => project !== intended.project);
+  const own = addressesOf(intended);
   return published.length > 0 && published.every(({ address }) => !own.includes(address));
 }
 
 /**
- * True if a client on one of our networks may call `meant` by a plain name. Within a project, a service does not call
+ * True if a client on one of our networks may call `intended` by a plain name. Within a project, a service does not call
  * those that depend on it. It calls other projects that way only if it has no network but ours.
  */
 function mayCall(
   client: DockerContainer,
-  meant: DockerContainer,
+  intended: DockerContainer,
   containers: readonly DockerContainer[],
-  isInPool: Surroundings['isInPool'],
+  isInPool: DomainContext['isInPool'],
 ): boolean {
   const addresses = addressesOf(client);
   if (!addresses.some(isInPool)) return false;
-  if (meant.project === client.project)
-    return !dependenciesOf(meant, containers).has(client.service);
-  return client.project !== noProject && isRunning(meant) && addresses.every(isInPool);
+  if (intended.project === client.project)
+    return !dependenciesOf(intended, containers).has(client.service);
+  return client.project !== noProject && isRunning(intended) && addresses.every(isInPool);
 }
 
 /** Returns the services on which a container depends, directly or through others. */
@@ -108,7 +113,7 @@ export function dependenciesOf(
   const found = new Set(dependsOn);
   for (const service of found) {
     const next = containers.find((each) => each.project === project && each.service === service);
-    for (const further of next?.dependsOn ?? []) found.add(further);
+    for (const dependency of next?.dependsOn ?? []) found.add(dependency);
   }
   return found;
 }

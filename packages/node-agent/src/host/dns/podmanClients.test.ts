@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { fallbacksOf, type PodmanClient, readPodmanClients } from './podmanClients.ts';
+import { findFallbackNames, type PodmanClient, readPodmanClients } from './podmanClients.ts';
 
 const app = { id: 'a1', name: 'wiki_app', project: 'wiki', address: '10.0.0.3' };
 const shopDb = { project: 'shop', address: '10.0.1.1' };
@@ -15,9 +15,9 @@ function write(path: string, text: string): void {
   writeFileSync(`${root}/${path}`, text);
 }
 
-function look(db = shopDb, attached = [app]): ReturnType<typeof fallbacksOf> {
+function look(db = shopDb, attached = [app]): ReturnType<typeof findFallbackNames> {
   clients = readPodmanClients(attached, clients, root);
-  return fallbacksOf(clients, (name) => (name === 'db' ? [db] : []));
+  return findFallbackNames(clients, (name) => (name === 'db' ? [db] : []));
 }
 
 describe.each([

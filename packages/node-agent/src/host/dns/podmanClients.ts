@@ -6,10 +6,10 @@
 import { dnsDomain } from '@hedgerow/core/internal/podNames';
 import { namesIn, textOrEmpty } from '../../support/files.ts';
 import { noProject } from './names.ts';
-import type { Surroundings } from './plainNames.ts';
+import type { DomainContext } from './plainNames.ts';
 
 /** One address of a container on our networks that may be Podman's. */
-export interface Attached {
+export interface AttachedContainer {
   readonly id: string;
   readonly name: string;
   readonly project: string;
@@ -24,7 +24,7 @@ interface Neighbour {
 }
 
 /** A container that is on our network and on one of Podman's, and searches our domain. */
-export interface PodmanClient extends Attached {
+export interface PodmanClient extends AttachedContainer {
   /** The other containers on its own networks, by each of their names. */
   readonly neighbours: ReadonlyMap<string, Neighbour>;
 }
@@ -37,7 +37,7 @@ const maxRememberedNames = 1_000;
 
 /** Reads the clients from Podman's run directory. Podman lists no stopped neighbours, so those are kept from `previous`. */
 export function readPodmanClients(
-  attached: readonly Attached[],
+  attached: readonly AttachedContainer[],
   previous: readonly PodmanClient[],
   root = '/run/containers',
 ): readonly PodmanClient[] {
@@ -65,7 +65,7 @@ export function readPodmanClients(
 function aardvarkNetworks(root: string): readonly Network[] {
   const folder = `${root}/networks/aardvark-dns`;
   return namesIn(folder).map((network) =>
-    linesOf(`${folder}/${network}`)
+    readLines(`${folder}/${network}`)
       .slice(1)
       .map((line) => line.split(' ')[3]?.split(',') ?? []),
   );
@@ -75,17 +75,17 @@ function aardvarkNetworks(root: string): readonly Network[] {
 function dnsnameNetworks(root: string): readonly Network[] {
   const folder = `${root}/cni/dnsname`;
   return namesIn(folder).map((network) =>
-    linesOf(`${folder}/${network}/addnhosts`).map((line) => line.trim().split(/\s+/).slice(1)),
+    readLines(`${folder}/${network}/addnhosts`).map((line) => line.trim().split(/\s+/).slice(1)),
   );
 }
 
 function searchesDomain(root: string, id: string): boolean {
   return namesIn(`${root}/storage`)
-    .flatMap((folder) => linesOf(`${root}/storage/${folder}/${id}/userdata/resolv.conf`))
+    .flatMap((folder) => readLines(`${root}/storage/${folder}/${id}/userdata/resolv.conf`))
     .some((line) => line.startsWith('search') && line.split(/\s+/).includes(dnsDomain));
 }
 
-function linesOf(path: string): readonly string[] {
+function readLines(path: string): readonly string[] {
   return textOrEmpty(path).split('\n');
 }
 
@@ -97,18 +97,18 @@ export interface Fallback {
 }
 
 /** Lists the names of the clients' neighbours that lead elsewhere in our domain. It is pure. */
-export function fallbacksOf(
+export function findFallbackNames(
   clients: readonly PodmanClient[],
-  published: Surroundings['published'],
+  published: DomainContext['published'],
 ): readonly Fallback[] {
   return clients.flatMap((client) =>
     [...client.neighbours].flatMap(([name, { container, addresses }]) => {
       const targets = published(name);
-      const isMeant = targets.some(
+      const isIntended = targets.some(
         ({ project, address }) =>
           addresses.includes(address) || (project !== noProject && project === client.project),
       );
-      return targets.length === 0 || isMeant ? [] : { name, client: client.name, container };
+      return targets.length === 0 || isIntended ? [] : { name, client: client.name, container };
     }),
   );
 }

@@ -3,7 +3,7 @@ import { existsSync, rmSync, statSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { podmanLabelsPath } from '@hedgerow/core/internal/podNames';
 import { namesIn, textOrEmpty } from '../../support/files.ts';
-import type { Labels, Traits } from './compose.ts';
+import type { ContainerTraits, Labels } from './compose.ts';
 import { isStateful } from './stateful.ts';
 
 /** After this long, a container whose labels have not arrived counts as having none. */
@@ -11,7 +11,7 @@ const labelTimeoutMs = 15_000;
 /** The driver writes before the container has an address, so a file without an allocation stays this long. */
 const retentionMs = 600_000;
 
-function ageOf(path: string): number {
+function fileAgeMs(path: string): number {
   return Date.now() - (statSync(path, { throwIfNoEntry: false })?.mtimeMs ?? -Infinity);
 }
 
@@ -19,7 +19,7 @@ function ageOf(path: string): number {
 export function readPodmanLabels(runDir: string, container: string): Labels | 'pending' {
   const path = podmanLabelsPath(runDir, container);
   // Look at the pending file first, because the driver renames it to the final one.
-  const isPending = Math.abs(ageOf(`${path}.pending`)) < labelTimeoutMs;
+  const isPending = Math.abs(fileAgeMs(`${path}.pending`)) < labelTimeoutMs;
   if (!existsSync(path)) return isPending ? 'pending' : {};
   try {
     return { ...JSON.parse(textOrEmpty(path)) };
@@ -29,7 +29,7 @@ export function readPodmanLabels(runDir: string, container: string): Labels | 'p
 }
 
 /** Returns a container's traits, if the driver has fetched them with its labels. */
-export function readPodmanTraits(runDir: string, container: string): Traits | undefined {
+export function readPodmanTraits(runDir: string, container: string): ContainerTraits | undefined {
   const text = textOrEmpty(`${podmanLabelsPath(runDir, container)}.details`).trim();
   try {
     const [labels, mounts, networks] = text.split(/\n+/).map((line) => JSON.parse(line));
@@ -51,7 +51,7 @@ export function prunePodmanLabels(runDir: string, containers: readonly string[])
     if (
       name.startsWith(basename(prefix)) &&
       !wanted.has(path.replace(/\.details$/, '')) &&
-      ageOf(path) > retentionMs
+      fileAgeMs(path) > retentionMs
     )
       rmSync(path, { force: true });
   }

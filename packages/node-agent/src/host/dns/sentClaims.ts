@@ -1,7 +1,7 @@
 /** The form in which members send each other their claims on DNS names. It has ages, because their clocks may differ. */
 /// <reference lib="es2024.collection" />
 import type { NameClaim } from './claims.ts';
-import { fitting, isDnsName } from './names.ts';
+import { isDnsName, truncateToBytes } from './names.ts';
 
 /** `goneMs` says for how long no container of the project has had the name. */
 export type SentClaim = Omit<NameClaim, 'goneAt'> & { readonly goneMs?: number | undefined };
@@ -21,14 +21,14 @@ export function claimsToSend(
     return goneAt === undefined ? 2 : 1;
   };
   // Omit a claim that ends in the future, because the clock was set back and its age is unknown.
-  const dated = claims.filter(({ goneAt = nowMs }) => goneAt <= nowMs);
-  const sent = dated
+  const nonFutureClaims = claims.filter(({ goneAt = nowMs }) => goneAt <= nowMs);
+  const sent = nonFutureClaims
     .sort((a, b) => rankOf(a) - rankOf(b))
     .slice(0, maxSentClaims)
     .map(({ goneAt, ...claim }) =>
       goneAt === undefined ? claim : { ...claim, goneMs: nowMs - goneAt },
     );
-  return fitting(sent, maxBytes);
+  return truncateToBytes(sent, maxBytes);
 }
 
 /** Dates another member's claims by this host's clock, and omits those with invalid names. */

@@ -11,7 +11,7 @@ export interface Mount {
 }
 
 /** Bind mounts at these paths are settings, sockets, logs or devices, even if they lack `:ro`. */
-const withoutData = /^\/(etc|run|var\/run|var\/log|dev|proc|sys)(\/|$)|\.sock$/;
+const nonDataPaths = /^\/(etc|run|var\/run|var\/log|dev|proc|sys)(\/|$)|\.sock$/;
 
 /** True if a label declares the copies of a container to be intended. */
 export function declaresReplicas(labels: Labels): boolean {
@@ -23,7 +23,7 @@ export function isStateful(labels: Labels, mounts: readonly Mount[]): boolean {
   if (declaresReplicas(labels)) return false;
   return mounts.some(
     ({ Type, Destination = '', RW }) =>
-      RW && (Type === 'volume' || (Type === 'bind' && !withoutData.test(Destination))),
+      RW && (Type === 'volume' || (Type === 'bind' && !nonDataPaths.test(Destination))),
   );
 }
 

@@ -2,7 +2,7 @@
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 import type { AddressHolder } from '../../contract/addresses.ts';
-import { type AddressesSeen, addressesSeen, readLinks, readNetFile } from '../leaks/index.ts';
+import { type AddressScan, readLinks, readNetFile, scanAddresses } from '../leaks/index.ts';
 
 /** Looks up the MAC addresses of the container that has this address. Undefined if they cannot be determined. */
 export type ContainerMacs = (
@@ -11,22 +11,22 @@ export type ContainerMacs = (
 ) => Promise<readonly string[] | undefined>;
 
 /** How long one scan of all processes is reused. Milliseconds. */
-const scanMs = 1_000;
+const scanCacheMs = 1_000;
 
 /**
  * Returns a lookup of a container's MAC addresses. It lists the interfaces of the container's network namespace, or
  * else reads /proc of a process in that namespace.
  */
 export function containerMacs(): ContainerMacs {
-  let scan: Promise<AddressesSeen> | undefined;
+  let scan: Promise<AddressScan> | undefined;
   return async (address, { netns, netnsState }) => {
     const links = netnsState === 'present' && netns ? await linksIn(netns) : undefined;
     if (links !== undefined) return macsOfLinks(links);
     if (scan === undefined) {
-      scan = addressesSeen();
+      scan = scanAddresses();
       setTimeout(() => {
         scan = undefined;
-      }, scanMs).unref();
+      }, scanCacheMs).unref();
     }
     const user = (await scan).addresses.find(
       ({ text, process }) => text === address && process !== '',
@@ -76,8 +76,8 @@ export function macsOfLinkLocals(text: string): readonly string[] | undefined {
   const macs = lines.flatMap((line) => {
     const [, first = '', vendor, rest] = /^fe800{12}(..)(.{4})fffe(.{6}) /.exec(line) ?? [];
     if (rest === undefined || /\s(tap|k6t)\S*$/.test(line)) return [];
-    const flipped = (Number.parseInt(first, 16) ^ 2).toString(16).padStart(2, '0');
-    return [`${flipped}${vendor}${rest}`.replace(/(..)(?!$)/g, '$1:')];
+    const firstOctet = (Number.parseInt(first, 16) ^ 2).toString(16).padStart(2, '0');
+    return [`${firstOctet}${vendor}${rest}`.replace(/(..)(?!$)/g, '$1:')];
   });
   return macs.length > 0 && macs.length === lines.length ? macs : undefined;
 }

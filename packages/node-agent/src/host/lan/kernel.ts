@@ -91,7 +91,7 @@ export const discardPort = 9;
 /**
  * The most datagrams to send from one socket. Those to unresolved addresses stay in its buffer, which holds about 256.
  */
-const perSocket = 64;
+const maxDatagramsPerSocket = 64;
 
 /** Accesses the neighbour table in the network namespace of this process. */
 export const hostKernel: Kernel = {
@@ -112,8 +112,8 @@ export const hostKernel: Kernel = {
   resolve(targets) {
     for (const family of [4, 6] as const) {
       const all = targets.filter(({ address }) => address.family === family);
-      for (let at = 0; at < all.length; at += perSocket)
-        send(family, all.slice(at, at + perSocket));
+      for (let at = 0; at < all.length; at += maxDatagramsPerSocket)
+        send(family, all.slice(at, at + maxDatagramsPerSocket));
     }
   },
 };
@@ -121,14 +121,14 @@ export const hostKernel: Kernel = {
 /** Sends one empty datagram to each target, with a TTL of 1 so that no router forwards it. */
 function send(family: 4 | 6, targets: readonly Target[]): void {
   const socket = createSocket(`udp${family}`).unref();
-  let left = targets.length;
+  let remaining = targets.length;
   socket.once('error', () => socket.close());
   socket.bind(() => {
     socket.setTTL(1);
     for (const { text } of targets) {
       socket.send('', discardPort, text, () => {
-        left -= 1;
-        if (left === 0) socket.close();
+        remaining -= 1;
+        if (remaining === 0) socket.close();
       });
     }
   });

@@ -2,7 +2,7 @@ import { must } from '@hedgerow/core';
 import { enclosingPrefix, parseAddress } from '@hedgerow/core/address';
 import { parsePoolSpec } from '@hedgerow/core/pool';
 import { expect, it } from 'vitest';
-import { linksOf } from './links.ts';
+import { sharedLinks } from './links.ts';
 
 it.each([
   ['a pool beside the LAN', '10.244.0.0/16', 'eth0', '192.0.2.10', '192.0.2.1', 0],
@@ -27,6 +27,6 @@ it.each([
       addresses: [address],
       routers: [must(parseAddress(router))],
     };
-    expect(linksOf([must(parsePoolSpec(`lan=${spec}`))], near)).toHaveLength(count);
+    expect(sharedLinks([must(parsePoolSpec(`lan=${spec}`))], near)).toHaveLength(count);
   },
 );

@@ -1,7 +1,7 @@
 /** Finds the parts of pools that lie on a network shared with other machines, and detects ARP proxies there. */
 import { contains, overlaps, type Prefix, prefixOf, sizeOf } from '@hedgerow/core/address';
 import type { Pool } from '@hedgerow/core/pool';
-import { type HostNetwork, isPodBridge, type Neighbourhood } from '../network/index.ts';
+import { type HostNetwork, isPodBridge, type LocalNetwork } from '../network/index.ts';
 import { type Entry, keyOf, type Target, targetOf } from './kernel.ts';
 
 /** The part of a pool that one interface of this host reaches directly. */
@@ -10,49 +10,61 @@ export interface Link {
   readonly device: string;
   readonly prefix: Prefix;
   /** Addresses spread evenly over `prefix`. A real machine answers for few of them, and a proxy for all. */
-  readonly controls: readonly Target[];
+  readonly sampleTargets: readonly Target[];
 }
 
-const controlCount = 8n;
+const sampleCount = 8n;
 /**
- * A MAC address counts as an ARP proxy if it answers for this many of a link's `controls`. It need not answer for all,
+ * A MAC address counts as an ARP proxy if it answers for this many of a link's `sampleTargets`. It need not answer for all,
  * because real machines may answer first for some.
  */
 const minProxyAnswers = 3;
 
 /** The links that the pools share with other machines. Bridges that serve only this host's containers do not count. */
-export function linksOf(pools: readonly Pool[], near: Neighbourhood): readonly Link[] {
+export function sharedLinks(pools: readonly Pool[], localNetwork: LocalNetwork): readonly Link[] {
   return pools.flatMap((pool) => {
-    const whole = prefixOf(pool.prefix);
-    return near.networks
-      .filter((network) => overlaps(whole, network.prefix) && isShared(network, pool, near))
+    const poolPrefix = prefixOf(pool.prefix);
+    return localNetwork.networks
+      .filter(
+        (network) =>
+          overlaps(poolPrefix, network.prefix) && isSharedLan(network, pool, localNetwork),
+      )
       .map(({ device, prefix: network }) => {
-        const prefix = network.length > whole.length ? network : whole;
-        return { pool: pool.name, device, prefix, controls: controlsOf(prefix, device, near) };
+        const prefix = network.length > poolPrefix.length ? network : poolPrefix;
+        return {
+          pool: pool.name,
+          device,
+          prefix,
+          sampleTargets: pickSampleTargets(prefix, device, localNetwork),
+        };
       });
   });
 }
 
-function isShared(network: HostNetwork, pool: Pool, { routers }: Neighbourhood): boolean {
+function isSharedLan(network: HostNetwork, pool: Pool, { routers }: LocalNetwork): boolean {
   if (!network.isBridge || routers.some((router) => contains(network.prefix, router))) return true;
   return pool.routes === 'none' && !isPodBridge(network, pool);
 }
 
-function controlsOf(prefix: Prefix, device: string, near: Neighbourhood): readonly Target[] {
+function pickSampleTargets(
+  prefix: Prefix,
+  device: string,
+  localNetwork: LocalNetwork,
+): readonly Target[] {
   const size = sizeOf(prefix);
   const offsets = Array.from(
-    { length: Number(controlCount) },
-    (_, at) => (size * BigInt(2 * at + 1)) / (2n * controlCount),
+    { length: Number(sampleCount) },
+    (_, at) => (size * BigInt(2 * at + 1)) / (2n * sampleCount),
   );
   return [...new Set(offsets)]
     .filter((offset) => offset > 0n && offset < size - 1n)
     .map((offset) => ({ family: prefix.family, value: prefix.value + offset }))
-    .filter(({ value }) => !near.addresses.some((own) => own.value === value))
+    .filter(({ value }) => !localNetwork.addresses.some((own) => own.value === value))
     .map((address) => targetOf(address, device));
 }
 
 /** Finds the link that is on the target's interface and contains the target's address. */
-export function linkOf(links: readonly Link[], { address, device }: Target): Link | undefined {
+export function findLink(links: readonly Link[], { address, device }: Target): Link | undefined {
   return links.find((link) => link.device === device && contains(link.prefix, address));
 }
 
@@ -65,11 +77,14 @@ export interface ArpProxy {
 
 /**
  * Finds the link's ARP proxies in `entries`, the neighbour table indexed by `keyOf`. A proxy answers for every address,
- * so there is none if one of the sample addresses in `link.controls` got no answer.
+ * so there is none if one of the sample addresses in `link.sampleTargets` got no answer.
  */
-export function proxiesOn(link: Link, entries: ReadonlyMap<string, Entry>): readonly ArpProxy[] {
-  const macs = link.controls.flatMap((control) => entries.get(keyOf(control))?.mac ?? []);
-  if (macs.length < link.controls.length) return [];
+export function findArpProxies(
+  link: Link,
+  entries: ReadonlyMap<string, Entry>,
+): readonly ArpProxy[] {
+  const macs = link.sampleTargets.flatMap((sample) => entries.get(keyOf(sample))?.mac ?? []);
+  if (macs.length < link.sampleTargets.length) return [];
   return [...new Set(macs)]
     .filter((mac) => macs.filter((each) => each === mac).length >= minProxyAnswers)
     .map((mac) => ({ pool: link.pool, device: link.device, mac }));

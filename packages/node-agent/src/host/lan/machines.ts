@@ -19,43 +19,43 @@ export interface Machine extends Target {
 }
 
 /** The least time between a foreign machine's first answer and the second, which confirms that it exists. */
-export const confirmMs = 2_000;
+export const confirmDelayMs = 2_000;
 /**
- * Replaces `confirmMs` if the agent lacks permission to reprobe neighbour entries. The kernel then takes up to 53 s to
+ * Replaces `confirmDelayMs` if the agent lacks permission to reprobe neighbour entries. The kernel then takes up to 53 s to
  * expire one.
  */
-export const slowConfirmMs = 60_000;
+export const slowConfirmDelayMs = 60_000;
 /** The interval between probes of a foreign machine that is confirmed to exist. */
-const recheckMs = 3_600_000;
+const recheckIntervalMs = 3_600_000;
 /** How long the address of a confirmed foreign machine stays withheld after its last answer. */
-export const rememberMs: number = 24 * recheckMs;
+export const retentionMs: number = 24 * recheckIntervalMs;
 
 /**
- * Updates what is known of a foreign machine after an answer. `afterMs` is the time until a further answer can confirm
+ * Updates what is known of a foreign machine after an answer. `delayMs` is the time until a further answer can confirm
  * a new machine.
  */
-export function answered(
+export function recordAnswer(
   known: Machine | undefined,
-  seen: Omit<Machine, 'confirmFromMs'>,
-  afterMs: number,
+  observed: Omit<Machine, 'confirmFromMs'>,
+  delayMs: number,
 ): Machine {
-  const confirmFromMs = known === undefined ? seen.seenAtMs + afterMs : known.confirmFromMs;
-  const isConfirmed = confirmFromMs === undefined || seen.seenAtMs >= confirmFromMs;
-  return isConfirmed ? seen : { ...seen, confirmFromMs };
+  const confirmFromMs = known === undefined ? observed.seenAtMs + delayMs : known.confirmFromMs;
+  const isConfirmed = confirmFromMs === undefined || observed.seenAtMs >= confirmFromMs;
+  return isConfirmed ? observed : { ...observed, confirmFromMs };
 }
 
 /** True if a foreign machine that has not answered counts as gone, so that its address can be allocated again. */
 export function isMachineGone({ confirmFromMs, seenAtMs }: Machine, nowMs: number): boolean {
-  return confirmFromMs !== undefined || nowMs - seenAtMs >= rememberMs;
+  return confirmFromMs !== undefined || nowMs - seenAtMs >= retentionMs;
 }
 
 /** True if it is time to probe this foreign machine again. */
-export function isDue(machine: Machine, probedAtMs: number, nowMs: number): boolean {
-  const everyMs = machine.confirmFromMs === undefined ? recheckMs : confirmMs;
-  return Math.abs(nowMs - Math.max(probedAtMs, machine.seenAtMs)) >= everyMs;
+export function isProbeDue(machine: Machine, probedAtMs: number, nowMs: number): boolean {
+  const intervalMs = machine.confirmFromMs === undefined ? recheckIntervalMs : confirmDelayMs;
+  return Math.abs(nowMs - Math.max(probedAtMs, machine.seenAtMs)) >= intervalMs;
 }
 
-const stored = z.array(
+const machinesSchema = z.array(
   z.object({
     text: z.string(),
     device: z.string(),
@@ -74,11 +74,13 @@ export function formatMachines(machines: readonly Machine[]): string {
 /** Reads what `formatMachines` wrote. Undefined if the text is anything else. */
 export function parseMachines(json: string): readonly Machine[] | undefined {
   try {
-    return stored.parse(JSON.parse(json)).flatMap(({ text, device, confirmFromMs, ...rest }) => {
-      const address = parseAddress(text);
-      const unconfirmed = confirmFromMs === undefined ? {} : { confirmFromMs };
-      return address.ok ? [{ ...targetOf(address.value, device), ...rest, ...unconfirmed }] : [];
-    });
+    return machinesSchema
+      .parse(JSON.parse(json))
+      .flatMap(({ text, device, confirmFromMs, ...rest }) => {
+        const address = parseAddress(text);
+        const unconfirmed = confirmFromMs === undefined ? {} : { confirmFromMs };
+        return address.ok ? [{ ...targetOf(address.value, device), ...rest, ...unconfirmed }] : [];
+      });
   } catch {
     return undefined;
   }

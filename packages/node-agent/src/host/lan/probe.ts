@@ -9,7 +9,7 @@ import { once } from 'node:events';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { runIp } from '../network/index.ts';
 import { discardPort, hostKernel, keyOf, type Target } from './kernel.ts';
-import { type Link, linkOf, proxiesOn } from './links.ts';
+import { findArpProxies, findLink, type Link } from './links.ts';
 import { maxProbes } from './survey.ts';
 
 /** An address on the link of `device`, or behind the host `via` on that link. */
@@ -20,10 +20,15 @@ export interface ProbeTarget extends Target {
 /** The number of datagrams for each target, one per second. The kernel gives up on a neighbour after 3 s. */
 const attempts = 4;
 /** The socket errors which mean that the address is unreachable, and not that the probe failed. */
-const absent: ReadonlySet<string> = new Set(['EHOSTUNREACH', 'EHOSTDOWN', 'ENETUNREACH', 'EACCES']);
+const unreachableCodes: ReadonlySet<string> = new Set([
+  'EHOSTUNREACH',
+  'EHOSTDOWN',
+  'ENETUNREACH',
+  'EACCES',
+]);
 
 /** The targets that the kernel routes through their `device` or `via`. Rejects if `ip` cannot run. */
-export async function routedAsExpected(
+export async function filterCorrectlyRouted(
   targets: readonly ProbeTarget[],
 ): Promise<readonly ProbeTarget[]> {
   if (targets.length === 0) return [];
@@ -33,8 +38,8 @@ export async function routedAsExpected(
     throw new Error(`ip route get: ${stderr.trim().split('\n')[0]}`);
   const lines = new Map(stdout.split('\n').map((line) => [line.split(' ')[0], line]));
   return targets.filter(({ text, device, via }) => {
-    const way = /(?: via (?:inet6 )?(\S+))? dev (\S+)/.exec(lines.get(text) ?? '');
-    return way !== null && way[1] === via && (via !== undefined || way[2] === device);
+    const route = /(?: via (?:inet6 )?(\S+))? dev (\S+)/.exec(lines.get(text) ?? '');
+    return route !== null && route[1] === via && (via !== undefined || route[2] === device);
   });
 }
 
@@ -48,8 +53,8 @@ export async function probe(
   for (let at = 0; at < targets.length; at += maxProbes) {
     const batch = targets.slice(at, at + maxProbes);
     const onLink = batch.filter(({ via }) => via === undefined);
-    const resolved = onLink.length === 0 ? undefined : await beginResolving(onLink, links);
-    answered.push(...(await send(batch, signal)), ...((await resolved?.()) ?? []));
+    const readResolved = onLink.length === 0 ? undefined : await beginResolving(onLink, links);
+    answered.push(...(await send(batch, signal)), ...((await readResolved?.()) ?? []));
   }
   return answered;
 }
@@ -67,11 +72,15 @@ async function beginResolving(
     (entry) => keys.has(keyOf(entry)) && entry.state !== 'static',
   );
   const isFresh = cached.length === 0 || (await hostKernel.reconfirm(cached));
-  const used = links.filter((link) => targets.some((target) => linkOf([link], target)));
-  hostKernel.resolve(await routedAsExpected(used.flatMap(({ controls }) => controls)));
+  const usedLinks = links.filter((link) => targets.some((target) => findLink([link], target)));
+  hostKernel.resolve(
+    await filterCorrectlyRouted(usedLinks.flatMap(({ sampleTargets }) => sampleTargets)),
+  );
   return async () => {
     const entries = new Map((await hostKernel.table()).map((entry) => [keyOf(entry), entry]));
-    const proxies = new Set(used.flatMap((link) => proxiesOn(link, entries)).map(({ mac }) => mac));
+    const proxies = new Set(
+      usedLinks.flatMap((link) => findArpProxies(link, entries)).map(({ mac }) => mac),
+    );
     return [...entries.values()]
       .filter((entry) => keys.has(keyOf(entry)) && !proxies.has(entry.mac))
       .filter(({ state }) => state === 'reachable' || (state === 'cached' && !isFresh))
@@ -89,7 +98,7 @@ async function send(targets: readonly ProbeTarget[], signal: AbortSignal): Promi
       const socket = createSocket(`udp${address.family}`);
       const onResult = (error: NodeJS.ErrnoException | null): void => {
         if (error?.code === 'ECONNREFUSED') answered.add(text);
-        else if (error && !absent.has(error.code ?? ''))
+        else if (error && !unreachableCodes.has(error.code ?? ''))
           failure ??= new Error(`cannot send to ${text}: ${error.code}`);
       };
       sockets.set(socket, onResult);

@@ -3,9 +3,9 @@ import { formatAddress, parseAddress, prefixOf } from '@hedgerow/core/address';
 import { parsePoolSpec } from '@hedgerow/core/pool';
 import { describe, expect, it } from 'vitest';
 import { type Entry, type Kernel, targetOf } from './kernel.ts';
-import { linksOf } from './links.ts';
-import { formatMachines, type Machine, parseMachines, rememberMs } from './machines.ts';
-import { createSurvey, type Findings, maxProbes, type Standing } from './survey.ts';
+import { sharedLinks } from './links.ts';
+import { formatMachines, type Machine, parseMachines, retentionMs } from './machines.ts';
+import { type AddressUsage, createSurvey, type Findings, maxProbes } from './survey.ts';
 
 const [printer, container, router] = [
   '00:1b:a9:00:00:01',
@@ -73,8 +73,8 @@ function host({
     prefix: prefixOf(prefix),
   };
   const near = { networks: [network], addresses: [], routers: [] };
-  const links = linksOf([must(parsePoolSpec(`lan=${prefix}`))], near);
-  const standings = new Map<string, Standing>();
+  const links = sharedLinks([must(parsePoolSpec(`lan=${prefix}`))], near);
+  const standings = new Map<string, AddressUsage>();
   const macs = new Map<string, readonly string[]>();
   let nowMs = 1e12;
   let findings: Findings = { machines: [], proxies: [] };
@@ -82,7 +82,7 @@ function host({
     {
       kernel,
       links: () => links,
-      standings: () => (_, address) => standings.get(formatAddress(address)) ?? 'free',
+      usageLookup: () => (_, address) => standings.get(formatAddress(address)) ?? 'free',
       macsOf: async (_, address) => macs.get(formatAddress(address)),
       nowMs: () => nowMs,
       sleep: async (ms) => {
@@ -120,10 +120,10 @@ describe.each([
     expect(await after(1_000)).toEqual([address]);
     await after(3_000);
     lan.table.clear();
-    expect(await after(2 * rememberMs, 600_000)).toEqual([address]);
+    expect(await after(2 * retentionMs, 600_000)).toEqual([address]);
     lan.table.clear();
     lan.answers.clear();
-    expect(await after(rememberMs - 2 * 3_600_000, 600_000)).toEqual([address]);
+    expect(await after(retentionMs - 2 * 3_600_000, 600_000)).toEqual([address]);
     expect(await after(4 * 3_600_000, 600_000)).toEqual([]);
   });
 
@@ -248,7 +248,7 @@ it('the LAN survey remembers a machine for a day while this host is off its netw
   const seen = { pool: 'lan', mac: printer, seenAtMs: 1e12 };
   const remembered = [{ ...targetOf(addressOf('192.0.2.3'), 'eth0'), ...seen }];
   const { after } = host({ prefix: '203.0.113.0/24', remembered });
-  expect(await after(rememberMs - 3_600_000, 600_000)).toEqual(['192.0.2.3']);
+  expect(await after(retentionMs - 3_600_000, 600_000)).toEqual(['192.0.2.3']);
   expect(await after(2 * 3_600_000, 600_000)).toEqual([]);
 });
 

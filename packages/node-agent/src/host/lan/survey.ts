@@ -8,21 +8,21 @@
  */
 import { type Address, compareAddress, type Prefix, sizeNumber } from '@hedgerow/core/address';
 import { type Entry, type Kernel, keyOf, parseArp, type Target, targetOf } from './kernel.ts';
-import { type ArpProxy, type Link, linkOf, proxiesOn } from './links.ts';
+import { type ArpProxy, findArpProxies, findLink, type Link } from './links.ts';
 import {
-  answered,
-  confirmMs,
-  isDue,
+  confirmDelayMs,
   isMachineGone,
+  isProbeDue,
   type Machine,
-  slowConfirmMs,
+  recordAnswer,
+  slowConfirmDelayMs,
 } from './machines.ts';
 
 /**
  * How this node uses an address. `free` and `allocated` apply to addresses that the node owns, and `other` to addresses
  * that it would never allocate.
  */
-export type Standing = 'free' | 'allocated' | 'other';
+export type AddressUsage = 'free' | 'allocated' | 'other';
 
 /** The foreign machines and ARP proxies that were found on this host's networks. */
 export interface Findings {
@@ -36,7 +36,7 @@ export interface SurveyPorts {
   readonly kernel: Kernel;
   links(): readonly Link[];
   /** Returns a function that tells whether an address is free or allocated here. It is valid until the next `await`. */
-  standings(): (pool: string, address: Address) => Standing;
+  usageLookup(): (pool: string, address: Address) => AddressUsage;
   /** The MAC addresses of the container that has this address. Undefined if they cannot be determined. */
   macsOf(pool: string, address: Address): Promise<readonly string[] | undefined>;
   /** Returns the wall-clock time in milliseconds. */
@@ -60,21 +60,21 @@ export interface Survey {
 }
 
 /** How long one round waits for ARP and NDP answers, in milliseconds. The next round finds later ones. */
-const answerMs = 100;
+const answerWaitMs = 100;
 /** An address without an answer after this time is silent. By default, the kernel gives up after 3 s. */
-const silentMs = 4_000;
+const probeTimeoutMs = 4_000;
 /** The interval between reads of the IPv6 neighbour table, in milliseconds. Each is costly because it starts `ip`. */
 const fullScanIntervalMs = 10_000;
 /** The most addresses to probe at once. Each takes one of the neighbour table's 1,024 default entries. */
 export const maxProbes = 256;
 
-interface Question extends Target {
+interface Probe extends Target {
   readonly pool: string;
   /** The MAC address in the neighbour table, if it differs from those of the container that holds this IP address. */
   readonly foreignMac?: string;
 }
 
-interface PendingProbe extends Question {
+interface PendingProbe extends Probe {
   readonly atMs: number;
   /**
    * False if the agent could not make the kernel repeat its ARP or NDP request. A cached neighbour entry then counts as
@@ -103,15 +103,15 @@ class HostSurvey implements Survey {
   /** The neighbour table as last read. This map and the next three are indexed by `keyOf`. */
   #entries: ReadonlyMap<string, Entry> = new Map();
   readonly #pendingProbes = new Map<string, PendingProbe>();
-  readonly #toProbe = new Map<string, Question>();
+  readonly #probeQueue = new Map<string, Probe>();
   /**
    * For each allocated address, the MAC address from the neighbour table that was last checked against the container's
    * own. It avoids repeating that check.
    */
-  readonly #compared = new Map<string, string>();
-  readonly #controlledAtMs = new Map<string, number>();
+  readonly #checkedMacs = new Map<string, string>();
+  readonly #proxyTestAtMs = new Map<string, number>();
   #arp = '';
-  #fullAtMs = Number.NEGATIVE_INFINITY;
+  #fullScanAtMs = Number.NEGATIVE_INFINITY;
   #isUnused: boolean;
 
   constructor(ports: SurveyPorts, remembered: readonly Machine[], isUnused: boolean) {
@@ -125,8 +125,8 @@ class HostSurvey implements Survey {
     for (let at = 0; at < sizeNumber(block); at++) {
       const address = { family: block.family, value: block.value + BigInt(at) };
       const targets = links.map(({ device }) => targetOf(address, device));
-      const target = targets.find((each) => linkOf(links, each) !== undefined);
-      if (target !== undefined) this.#toProbe.set(keyOf(target), { ...target, pool });
+      const target = targets.find((each) => findLink(links, each) !== undefined);
+      if (target !== undefined) this.#probeQueue.set(keyOf(target), { ...target, pool });
     }
   }
 
@@ -137,10 +137,10 @@ class HostSurvey implements Survey {
 
   async scan(isFull: boolean): Promise<void> {
     if (!(await this.#read(isFull))) return;
-    if (this.#isUnused) this.#believeTable();
-    const questions = [...(await this.#suspects()), ...this.#rechecks()];
-    const probes = this.#probes(questions.length);
-    await this.#sendProbes([...questions, ...probes], this.#controls(probes));
+    if (this.#isUnused) this.#trustCachedEntries();
+    const questions = [...(await this.#suspectProbes()), ...this.#recheckProbes()];
+    const probes = this.#dequeueProbes(questions.length);
+    await this.#sendProbes([...questions, ...probes], this.#proxyTestTargets(probes));
     if (this.#pendingProbes.size > 0) {
       this.#setEntries(await this.#ports.kernel.table());
       this.#evaluateAnswers();
@@ -151,79 +151,82 @@ class HostSurvey implements Survey {
   /** Reads the neighbour table. Returns false if nothing has changed and no work is pending. */
   async #read(isForced: boolean): Promise<boolean> {
     const { kernel, links, nowMs } = this.#ports;
-    const has = (family: number): boolean => links().some(({ prefix }) => prefix.family === family);
-    const arp = has(4) ? kernel.arp() : '';
-    const isFull = isForced || Math.abs(nowMs() - this.#fullAtMs) >= fullScanIntervalMs;
+    const hasFamily = (family: number): boolean =>
+      links().some(({ prefix }) => prefix.family === family);
+    const arp = hasFamily(4) ? kernel.arp() : '';
+    const isFull = isForced || Math.abs(nowMs() - this.#fullScanAtMs) >= fullScanIntervalMs;
     const isUnconfirmed = [...this.#machines.values()].some((each) => each.confirmFromMs);
-    const isBusy = this.#pendingProbes.size + this.#toProbe.size > 0 || isUnconfirmed;
+    const isBusy = this.#pendingProbes.size + this.#probeQueue.size > 0 || isUnconfirmed;
     if (!isFull && !isBusy && arp === this.#arp) return false;
     this.#arp = arp;
-    if (isFull) this.#fullAtMs = nowMs();
-    const six = [...this.#entries.values()].filter(({ address }) => address.family === 6);
-    this.#setEntries(isFull && has(6) ? await kernel.table() : [...parseArp(arp), ...six]);
+    if (isFull) this.#fullScanAtMs = nowMs();
+    const ipv6Entries = [...this.#entries.values()].filter(({ address }) => address.family === 6);
+    this.#setEntries(
+      isFull && hasFamily(6) ? await kernel.table() : [...parseArp(arp), ...ipv6Entries],
+    );
     return true;
   }
 
   #setEntries(all: readonly Entry[]): void {
     const links = this.#ports.links();
-    const inPools = all.filter((entry) => linkOf(links, entry) !== undefined);
+    const inPools = all.filter((entry) => findLink(links, entry) !== undefined);
     this.#entries = new Map(inPools.map((entry) => [keyOf(entry), entry]));
-    for (const key of this.#compared.keys())
-      if (!this.#entries.has(key)) this.#compared.delete(key);
+    for (const key of this.#checkedMacs.keys())
+      if (!this.#entries.has(key)) this.#checkedMacs.delete(key);
   }
 
   #proxies(): readonly ArpProxy[] {
-    return this.#ports.links().flatMap((link) => proxiesOn(link, this.#entries));
+    return this.#ports.links().flatMap((link) => findArpProxies(link, this.#entries));
   }
 
   /** Returns the neighbour entries for addresses of this node, except those of ARP proxies. */
-  #ownEntries(): readonly (Entry & { readonly pool: string; readonly standing: Standing })[] {
-    const [links, standingOf] = [this.#ports.links(), this.#ports.standings()];
+  #ownEntries(): readonly (Entry & { readonly pool: string; readonly usage: AddressUsage })[] {
+    const [links, usageOf] = [this.#ports.links(), this.#ports.usageLookup()];
     const proxies = this.#proxies();
     return [...this.#entries.values()].flatMap((entry) => {
-      const pool = linkOf(links, entry)?.pool;
+      const pool = findLink(links, entry)?.pool;
       if (pool === undefined || isProxied(proxies, pool, entry.mac)) return [];
-      const standing = standingOf(pool, entry.address);
-      return standing === 'other' ? [] : [{ ...entry, pool, standing }];
+      const usage = usageOf(pool, entry.address);
+      return usage === 'other' ? [] : [{ ...entry, pool, usage }];
     });
   }
 
-  #believeTable(): void {
+  #trustCachedEntries(): void {
     this.#isUnused = false;
     for (const entry of this.#ownEntries()) {
-      if (entry.state === 'static' || entry.standing !== 'free') continue;
-      this.#machines.set(entry.text, seen(entry, entry.pool, this.#ports.nowMs()));
+      if (entry.state === 'static' || entry.usage !== 'free') continue;
+      this.#machines.set(entry.text, toMachine(entry, entry.pool, this.#ports.nowMs()));
     }
   }
 
-  async #suspects(): Promise<readonly Question[]> {
-    const found: Question[] = [];
-    for (const { standing, state, mac, ...question } of this.#ownEntries()) {
-      const key = keyOf(question);
+  async #suspectProbes(): Promise<readonly Probe[]> {
+    const found: Probe[] = [];
+    for (const { usage, state, mac, ...probe } of this.#ownEntries()) {
+      const key = keyOf(probe);
       if (state === 'static' || this.#pendingProbes.has(key)) continue;
-      if (this.#machines.get(question.text)?.mac === mac) continue;
-      if (standing === 'free') {
-        this.#compared.delete(key);
-        found.push(question);
-      } else if (this.#compared.get(key) !== mac) {
-        this.#compared.set(key, mac);
-        const own = await this.#ports.macsOf(question.pool, question.address);
-        if (own?.includes(mac) === false) found.push({ ...question, foreignMac: mac });
+      if (this.#machines.get(probe.text)?.mac === mac) continue;
+      if (usage === 'free') {
+        this.#checkedMacs.delete(key);
+        found.push(probe);
+      } else if (this.#checkedMacs.get(key) !== mac) {
+        this.#checkedMacs.set(key, mac);
+        const containerMacs = await this.#ports.macsOf(probe.pool, probe.address);
+        if (containerMacs?.includes(mac) === false) found.push({ ...probe, foreignMac: mac });
       }
     }
     return found;
   }
 
-  #rechecks(): readonly Question[] {
+  #recheckProbes(): readonly Probe[] {
     const nowMs = this.#ports.nowMs();
     return [...this.#machines.values()].flatMap((machine) => {
       const { text, address, pool } = machine;
-      if (!isDue(machine, this.#probedAtMs.get(text) ?? 0, nowMs)) return [];
+      if (!isProbeDue(machine, this.#probedAtMs.get(text) ?? 0, nowMs)) return [];
       // Find the link again: the address may have moved to another interface, or this host may have left the network.
       const links = this.#ports.links();
       const target = [machine, ...links]
         .map(({ device }) => targetOf(address, device))
-        .find((each) => linkOf(links, each) !== undefined);
+        .find((each) => findLink(links, each) !== undefined);
       if (target === undefined && isMachineGone(machine, nowMs)) this.#machines.delete(text);
       if (target === undefined || this.#pendingProbes.has(keyOf(target))) return [];
       this.#probedAtMs.set(text, nowMs);
@@ -231,15 +234,15 @@ class HostSurvey implements Survey {
     });
   }
 
-  /** Takes the next addresses to probe from the queue. Skips those with a neighbour entry, which `#suspects` checks. */
-  #probes(others: number): readonly Question[] {
-    const standingOf = this.#ports.standings();
-    const probes: Question[] = [];
-    for (const [key, question] of this.#toProbe) {
-      if (this.#pendingProbes.size + others + probes.length >= maxProbes) break;
-      this.#toProbe.delete(key);
+  /** Takes the next addresses to probe from the queue. Skips those with a neighbour entry, which `#suspectProbes` checks. */
+  #dequeueProbes(otherCount: number): readonly Probe[] {
+    const usageOf = this.#ports.usageLookup();
+    const probes: Probe[] = [];
+    for (const [key, probe] of this.#probeQueue) {
+      if (this.#pendingProbes.size + otherCount + probes.length >= maxProbes) break;
+      this.#probeQueue.delete(key);
       const isNew = !this.#entries.has(key) && !this.#pendingProbes.has(key);
-      if (isNew && standingOf(question.pool, question.address) === 'free') probes.push(question);
+      if (isNew && usageOf(probe.pool, probe.address) === 'free') probes.push(probe);
     }
     return probes;
   }
@@ -248,77 +251,76 @@ class HostSurvey implements Survey {
    * Chooses the addresses with which to test links for an ARP proxy. A link is tested when it is probed, or when one
    * MAC address has answered for two addresses, but at most every 10 minutes.
    */
-  #controls(probes: readonly Question[]): readonly Target[] {
+  #proxyTestTargets(probes: readonly Probe[]): readonly Target[] {
     const nowMs = this.#ports.nowMs();
     return this.#ports.links().flatMap((link) => {
       const key = `${link.pool} ${link.device}`;
-      if (Math.abs(nowMs - (this.#controlledAtMs.get(key) ?? 0)) < 600_000) return [];
-      const isOnLink = (target: Target): boolean => linkOf([link], target) !== undefined;
+      if (Math.abs(nowMs - (this.#proxyTestAtMs.get(key) ?? 0)) < 600_000) return [];
+      const isOnLink = (target: Target): boolean => findLink([link], target) !== undefined;
       const macs = [...this.#machines.values()].filter(isOnLink).map(({ mac }) => mac);
-      const isProxy = proxiesOn(link, this.#entries).length > 0;
+      const isProxy = findArpProxies(link, this.#entries).length > 0;
       if (!isProxy && new Set(macs).size === macs.length && !probes.some(isOnLink)) return [];
-      this.#controlledAtMs.set(key, nowMs);
-      return link.controls;
+      this.#proxyTestAtMs.set(key, nowMs);
+      return link.sampleTargets;
     });
   }
 
-  async #sendProbes(questions: readonly Question[], controls: readonly Target[]): Promise<void> {
-    if (questions.length + controls.length === 0) return;
+  async #sendProbes(questions: readonly Probe[], proxyTests: readonly Target[]): Promise<void> {
+    if (questions.length + proxyTests.length === 0) return;
     const { kernel, nowMs, sleep } = this.#ports;
     const isCached = (target: Target): boolean =>
       (this.#entries.get(keyOf(target))?.state ?? 'static') !== 'static';
     const cached = questions.filter(isCached);
     const isFresh = cached.length === 0 || (await kernel.reconfirm(cached));
-    kernel.resolve([...questions.filter((each) => !isFresh || !isCached(each)), ...controls]);
+    kernel.resolve([...questions.filter((each) => !isFresh || !isCached(each)), ...proxyTests]);
     for (const each of questions)
       this.#pendingProbes.set(keyOf(each), {
         ...each,
         atMs: nowMs(),
         isFresh: isFresh || !isCached(each),
       });
-    await sleep(answerMs);
+    await sleep(answerWaitMs);
   }
 
   #evaluateAnswers(): void {
-    const [standingOf, nowMs] = [this.#ports.standings(), this.#ports.nowMs()];
+    const [usageOf, nowMs] = [this.#ports.usageLookup(), this.#ports.nowMs()];
     for (const [key, pending] of this.#pendingProbes) {
       const { text, pool, address, isFresh } = pending;
       const entry = this.#entries.get(key);
       const isAnswer = entry !== undefined && (entry.state === 'reachable' || !isFresh);
-      if (!isAnswer && Math.abs(nowMs - pending.atMs) < silentMs) continue;
+      if (!isAnswer && Math.abs(nowMs - pending.atMs) < probeTimeoutMs) continue;
       this.#pendingProbes.delete(key);
       const known = this.#machines.get(text);
       const isForeign =
         isAnswer &&
-        (standingOf(pool, address) === 'free' ||
-          [pending.foreignMac, known?.mac].includes(entry.mac));
+        (usageOf(pool, address) === 'free' || [pending.foreignMac, known?.mac].includes(entry.mac));
       if (isForeign) {
-        const afterMs = isFresh ? confirmMs : slowConfirmMs;
-        this.#machines.set(text, answered(known, seen(entry, pool, nowMs), afterMs));
+        const delayMs = isFresh ? confirmDelayMs : slowConfirmDelayMs;
+        this.#machines.set(text, recordAnswer(known, toMachine(entry, pool, nowMs), delayMs));
       } else if (known !== undefined && isMachineGone(known, nowMs)) this.#machines.delete(text);
     }
   }
 
   #report(): void {
-    const [standingOf, proxies] = [this.#ports.standings(), this.#proxies()];
+    const [usageOf, proxies] = [this.#ports.usageLookup(), this.#proxies()];
     for (const { text, pool, address, mac } of this.#machines.values()) {
-      if (isProxied(proxies, pool, mac) || standingOf(pool, address) === 'other')
+      if (isProxied(proxies, pool, mac) || usageOf(pool, address) === 'other')
         this.#machines.delete(text);
     }
     for (const text of this.#probedAtMs.keys())
       if (!this.#machines.has(text)) this.#probedAtMs.delete(text);
     // A static neighbour entry counts as a foreign machine for as long as it exists, and is never stored.
-    const written = this.#ownEntries()
-      .filter(({ state, standing }) => state === 'static' && standing === 'free')
+    const staticMachines = this.#ownEntries()
+      .filter(({ state, usage }) => state === 'static' && usage === 'free')
       .filter(({ text }) => !this.#machines.has(text))
-      .map((entry) => seen(entry, entry.pool, 0));
-    const machines = [...this.#machines.values(), ...written];
+      .map((entry) => toMachine(entry, entry.pool, 0));
+    const machines = [...this.#machines.values(), ...staticMachines];
     machines.sort((one, other) => compareAddress(one.address, other.address));
     this.#ports.onFindings({ machines, proxies });
   }
 }
 
-function seen({ text, address, device, mac }: Entry, pool: string, seenAtMs: number): Machine {
+function toMachine({ text, address, device, mac }: Entry, pool: string, seenAtMs: number): Machine {
   return { text, address, device, pool, mac, seenAtMs };
 }
 

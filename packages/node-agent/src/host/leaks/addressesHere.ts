@@ -16,10 +16,10 @@ import {
   namespaceOf,
   namespacesOfProcesses,
   netStatOf,
-  type Seen,
+  type ProcessNamespaces,
 } from './namespaces.ts';
 import { addressesOfProcess } from './netFiles.ts';
-import { readMounted } from './readMounted.ts';
+import { readMountedAddresses } from './readMounted.ts';
 
 /** An address, and the network namespace that has it. */
 export interface AddressInUse {
@@ -33,14 +33,14 @@ export interface AddressInUse {
 }
 
 /** The addresses that one scan of this machine's network namespaces found. */
-export interface AddressesSeen {
+export interface AddressScan {
   readonly addresses: readonly AddressInUse[];
   /** Which namespaces could not be inspected, and why. Undefined if all were read. */
   readonly unseen?: string | undefined;
 }
 
 /** What a scan of the network namespaces has found so far. */
-interface Found {
+interface ScanProgress {
   readonly addresses: AddressInUse[];
   readonly problems: string[];
 }
@@ -53,22 +53,22 @@ const maxAttempts = 3;
 const maxNamedProblems = 3;
 
 /** Lists the addresses in all network namespaces of this machine, except that of this process. */
-export async function addressesSeen(): Promise<AddressesSeen> {
-  const found: Found = { addresses: [], problems: [] };
+export async function scanAddresses(): Promise<AddressScan> {
+  const progress: ScanProgress = { addresses: [], problems: [] };
   if (process.pid === 1)
-    found.problems.push("this process does not share the host's PID namespace");
+    progress.problems.push("this process does not share the host's PID namespace");
   try {
-    const seen = await namespacesOfProcesses();
-    const paths = await pathsOf(seen, found);
-    const read = await readProcesses(seen, paths, found);
+    const processes = await namespacesOfProcesses();
+    const paths = await namespacePaths(processes, progress);
+    const readInodes = await readProcesses(processes, paths, progress);
     await readPaths(
-      [...paths].filter(([inode]) => !read.has(inode)),
-      found,
+      [...paths].filter(([inode]) => !readInodes.has(inode)),
+      progress,
     );
   } catch (error) {
-    found.problems.push(`/proc cannot be read: ${(error as Error).message}`);
+    progress.problems.push(`/proc cannot be read: ${(error as Error).message}`);
   }
-  const { addresses, problems } = found;
+  const { addresses, problems } = progress;
   if (problems.length === 0) return { addresses };
   const more =
     problems.length > maxNamedProblems ? [`and ${problems.length - maxNamedProblems} more`] : [];
@@ -76,23 +76,27 @@ export async function addressesSeen(): Promise<AddressesSeen> {
 }
 
 /** Maps each live address to its namespace's path, or to ''. Refuses with `blind` if a namespace could not be read. */
-export async function addressesHere(): Promise<Result<ReadonlyMap<string, string>>> {
-  const { addresses, unseen } = await addressesSeen();
+export async function liveAddressPaths(): Promise<Result<ReadonlyMap<string, string>>> {
+  const { addresses, unseen } = await scanAddresses();
   if (unseen !== undefined) return refuse('blind', `Cannot inspect all containers: ${unseen}.`);
   return ok(new Map(addresses.map(({ text, path = '' }) => [text, path])));
 }
 
 /** Canonical texts of the addresses in this process' own namespace. */
 export function addressesOfHost(): readonly string[] {
-  return inUse(addressesOfProcess('self') ?? [], 'self').map(({ text }) => text);
+  return toAddressesInUse(addressesOfProcess('self') ?? [], 'self').map(({ text }) => text);
 }
 
 /** Describes, for a message, the network namespace in which the address was found. */
-export function whereSeen({ process, path }: AddressInUse): string {
+export function describeNamespace({ process, path }: AddressInUse): string {
   return `the network namespace ${path ?? `of process ${process}`}`;
 }
 
-function inUse(texts: readonly string[], process: string, path?: string): readonly AddressInUse[] {
+function toAddressesInUse(
+  texts: readonly string[],
+  process: string,
+  path?: string,
+): readonly AddressInUse[] {
   return texts.flatMap((text) => {
     const parsed = parseAddress(text);
     if (!parsed.ok) return [];
@@ -102,11 +106,14 @@ function inUse(texts: readonly string[], process: string, path?: string): readon
 }
 
 /** A path for each mounted namespace. In a container, the host's other mounts are reached through process 1. */
-async function pathsOf({ members, closed }: Seen, found: Found): Promise<Map<string, string>> {
+async function namespacePaths(
+  { pidsByInode, unreadablePids }: ProcessNamespaces,
+  progress: ScanProgress,
+): Promise<Map<string, string>> {
   const paths = new Map<string, string>();
   const problems = new Map<string, string>();
   if (!existsSync('/proc/1/mountinfo'))
-    found.problems.push('/proc hides the processes of other users');
+    progress.problems.push('/proc hides the processes of other users');
   for (const [pid, root] of [
     ['self', ''],
     ['1', '/proc/1/root'],
@@ -114,7 +121,7 @@ async function pathsOf({ members, closed }: Seen, found: Found): Promise<Map<str
     if (!existsSync(`/proc/${pid}/mountinfo`)) continue;
     const mounts = await mountedNamespaces(pid);
     const isKnown = (inode: string): boolean =>
-      paths.has(inode) || (root !== '' && members.has(inode));
+      paths.has(inode) || (root !== '' && pidsByInode.has(inode));
     // Skip the call of `hasOwnRoot`, which reads both mount tables again, in the usual case that all mounts are known.
     if (mounts.every(({ inode }) => isKnown(inode))) continue;
     const ignoresRun = root !== '' && !(await hasOwnRoot());
@@ -124,54 +131,57 @@ async function pathsOf({ members, closed }: Seen, found: Found): Promise<Map<str
       // /run with process 1, and knows them already. An agent with a /run of its own acts as a separate host.
       if (ignoresRun && path.startsWith('/run/')) return;
       // A mount that a later mount hides belongs to an enclosing host, and is skipped.
-      const there = inodeOrProblem(`${root}${path}`);
-      if (there === inode) paths.set(inode, `${root}${path}`);
-      else if (typeof there === 'object') problems.set(inode, there.problem);
+      const inodeAtPath = inodeOrProblem(`${root}${path}`);
+      if (inodeAtPath === inode) paths.set(inode, `${root}${path}`);
+      else if (typeof inodeAtPath === 'object') problems.set(inode, inodeAtPath.problem);
     });
   }
-  const advice = closed.length > 0 ? '; run as root, with CAP_SYS_PTRACE' : '';
+  const advice = unreadablePids.length > 0 ? '; run as root, with CAP_SYS_PTRACE' : '';
   for (const [inode, problem] of problems)
-    if (!paths.has(inode) && !members.has(inode)) found.problems.push(`${problem}${advice}`);
+    if (!paths.has(inode) && !pidsByInode.has(inode)) progress.problems.push(`${problem}${advice}`);
   return paths;
 }
 
 /** Reads each namespace through one of its processes. Returns the inodes that need no further reading. */
 async function readProcesses(
-  { members, closed, own = '' }: Seen,
+  { pidsByInode, unreadablePids, ownInode = '' }: ProcessNamespaces,
   paths: ReadonlyMap<string, string>,
-  found: Found,
+  progress: ScanProgress,
 ): Promise<ReadonlySet<string>> {
-  const read = new Set([own]);
+  const readInodes = new Set([ownInode]);
   const stats = new Set([netStatOf('self')]);
   const readOne = (pid: string, inode: string | undefined): void => {
-    const stat = closed.length === 0 ? undefined : netStatOf(pid);
-    if (inode === undefined ? stat !== undefined && stats.has(stat) : read.has(inode)) return;
+    const stat = unreadablePids.length === 0 ? undefined : netStatOf(pid);
+    if (inode === undefined ? stat !== undefined && stats.has(stat) : readInodes.has(inode)) return;
     const texts = addressesOfProcess(pid);
     // Discard the result if the process has ended or changed its namespace meanwhile.
     if (namespaceOf(pid) !== inode) return;
     if (texts === undefined && machineNamespaces.isAbsent(`/proc/${pid}/net/stat`)) return;
-    if (texts === undefined) found.problems.push(`/proc/${pid}/net cannot be read`);
-    else found.addresses.push(...inUse(texts, pid, paths.get(inode ?? '')));
+    if (texts === undefined) progress.problems.push(`/proc/${pid}/net cannot be read`);
+    else progress.addresses.push(...toAddressesInUse(texts, pid, paths.get(inode ?? '')));
     stats.add(stat);
-    if (inode !== undefined) read.add(inode);
+    if (inode !== undefined) readInodes.add(inode);
   };
-  await eachInTurns(members, ([inode, pids]) => {
-    for (const pid of pids) if (!read.has(inode)) readOne(pid, inode);
+  await eachInTurns(pidsByInode, ([inode, pids]) => {
+    for (const pid of pids) if (!readInodes.has(inode)) readOne(pid, inode);
   });
-  await eachInTurns(closed, (pid) => readOne(pid, undefined));
-  return read;
+  await eachInTurns(unreadablePids, (pid) => readOne(pid, undefined));
+  return readInodes;
 }
 
-async function readPaths(all: readonly (readonly [string, string])[], found: Found): Promise<void> {
-  let left = all;
-  for (let tries = 1; left.length > 0; tries += 1) {
-    const readings = await readMounted(left.map(([, path]) => path));
-    left = left.filter(([inode, path], at) => {
+async function readPaths(
+  all: readonly (readonly [string, string])[],
+  progress: ScanProgress,
+): Promise<void> {
+  let remaining = all;
+  for (let tries = 1; remaining.length > 0; tries += 1) {
+    const readings = await readMountedAddresses(remaining.map(([, path]) => path));
+    remaining = remaining.filter(([inode, path], at) => {
       const reading = readings[at] ?? [];
-      if (!('problem' in reading)) found.addresses.push(...inUse(reading, '', path));
+      if (!('problem' in reading)) progress.addresses.push(...toAddressesInUse(reading, '', path));
       else if (inodeOrProblem(path) !== inode) return false;
       else if (tries < maxAttempts) return true;
-      else found.problems.push(`${path} has no process and cannot be read (${reading.problem})`);
+      else progress.problems.push(`${path} has no process and cannot be read (${reading.problem})`);
       return false;
     });
   }

@@ -31,12 +31,12 @@ export interface NamedClaim {
   readonly sight?: NamespaceSight;
   readonly pool: string;
   /** When the claim was made, by the wall clock. */
-  readonly madeMs: number;
+  readonly createdAtMs: number;
   /** The name of the claim's pod or container, if the runtime supplied one. */
   readonly pod?: string;
 }
 
-interface Known {
+interface CachedAttachment {
   /**
    * The directory's modification time. Undefined if it was so recent that a further change could have the same time.
    */
@@ -45,29 +45,29 @@ interface Known {
 }
 
 /** The coarsest resolution of file times that must be expected. */
-const tickMs = 1_000;
+const mtimeResolutionMs = 1_000;
 
 /** Lists all claims but the durable ones. Calls may overlap. */
 export type ClaimList = () => Promise<readonly NamedClaim[]>;
 
 /** Returns a function that lists this node's claims, and caches what it has read between calls. */
 export function createClaimList(files: Files, place: RunPlace): ClaimList {
-  let known = new Map<string, Known>();
+  let cache = new Map<string, CachedAttachment>();
   function* list(): Steps<readonly NamedClaim[]> {
-    const next = new Map<string, Known>();
+    const next = new Map<string, CachedAttachment>();
     const claims: NamedClaim[] = [];
     for (const network of namesIn(files, attachmentsPath(place))) {
       if (network === durableNetwork) continue;
       for (const name of namesIn(files, networkPath(place, network))) {
         yield;
         const text = `${network}/${name}`;
-        const found = readAttachment(files, place, text, known.get(text));
+        const found = readAttachment(files, place, text, cache.get(text));
         if (found === undefined) continue;
         next.set(text, found);
         claims.push(...found.claims);
       }
     }
-    known = next;
+    cache = next;
     return claims;
   }
   return () => inTurns(list());
@@ -77,8 +77,8 @@ function readAttachment(
   files: Files,
   place: RunPlace,
   text: string,
-  before: Known | undefined,
-): Known | undefined {
+  before: CachedAttachment | undefined,
+): CachedAttachment | undefined {
   const attachment = before?.claims[0]?.attachment ?? parseOwnerText(text);
   if (attachment === undefined) return undefined;
   const stat = files.lstat(attachmentPath(place, attachment));
@@ -87,18 +87,28 @@ function readAttachment(
   const claims = claimsOf(files, place, attachment);
   if (typeof claims === 'string') return undefined;
   const pod = podOf(files, place, attachment);
-  const named = pod === undefined ? {} : { pod };
+  const podField = pod === undefined ? {} : { pod };
   return {
-    changedMs: Date.now() - stat.mtimeMs > tickMs ? stat.mtimeMs : undefined,
+    changedMs: Date.now() - stat.mtimeMs > mtimeResolutionMs ? stat.mtimeMs : undefined,
     claims: claims.flatMap((claim) => {
       const path = recordPath(place, attachment, claim);
-      const read = files.readlink(path);
-      const record = typeof read === 'string' ? undefined : parseRecord(read.target);
-      const made = files.lstat(path);
-      if (record === undefined || typeof made === 'string') return [];
+      const link = files.readlink(path);
+      const record = typeof link === 'string' ? undefined : parseRecord(link.target);
+      const recordStat = files.lstat(path);
+      if (record === undefined || typeof recordStat === 'string') return [];
       const { netns, pool, sight } = record;
-      const seen = sight === undefined ? {} : { sight };
-      return [{ attachment, claim, netns, pool, madeMs: made.mtimeMs, ...seen, ...named }];
+      const observationField = sight === undefined ? {} : { sight };
+      return [
+        {
+          attachment,
+          claim,
+          netns,
+          pool,
+          createdAtMs: recordStat.mtimeMs,
+          ...observationField,
+          ...podField,
+        },
+      ];
     }),
   };
 }

@@ -1,5 +1,5 @@
 import { beforeEach, describe, expect, test } from 'vitest';
-import { apartMs } from './collector.ts';
+import { minCheckGapMs } from './collector.ts';
 import { TestMachine } from './testMachine.ts';
 import type { LeakCollector } from './types.ts';
 
@@ -20,7 +20,7 @@ beforeEach(() => {
 async function looks(count: number, dry = false): Promise<readonly string[]> {
   let told: readonly string[] = [];
   for (let look = 0; look < count; look++) {
-    machine.pass(minuteMs);
+    machine.advanceClock(minuteMs);
     told = (await collector.check(dry)).map(({ state, reason }) => `${state}: ${reason}`);
   }
   return told;
@@ -34,7 +34,7 @@ describe('an attachment whose namespace is gone', () => {
       expect.stringMatching(/^waiting: .*is gone; it will be released/),
     ]);
     expect(machine.held()).toHaveLength(1);
-    machine.pass(minuteMs);
+    machine.advanceClock(minuteMs);
     expect(await collector.check(false)).toEqual([
       {
         address: '10.1.0.16',
@@ -67,7 +67,7 @@ describe('an attachment whose namespace is gone', () => {
     await looks(1);
     machine.names.delete(path);
     for (let look = 0; look < 10; look++) {
-      machine.pass(apartMs / 10 - 1);
+      machine.advanceClock(minCheckGapMs / 10 - 1);
       expect((await collector.check(false))[0]?.state).toBe('waiting');
     }
     expect(machine.held()).toHaveLength(1);
@@ -143,7 +143,7 @@ describe('the leak collector keeps an attachment', () => {
   test('while the directory of namespaces cannot be read', async () => {
     await looks(1);
     machine.names.delete(path);
-    machine.blind = '/run/netns cannot be read (EACCES)';
+    machine.directoryError = '/run/netns cannot be read (EACCES)';
     await expectKept(/^kept: .*EACCES/);
   });
   test('when another directory is mounted over the one that held its namespace', async () => {
@@ -175,7 +175,7 @@ describe('the leak collector keeps an attachment', () => {
   test('while it cannot read which namespaces processes are in', async () => {
     await looks(1);
     machine.names.clear();
-    machine.blindProc = 'run as root';
+    machine.procError = 'run as root';
     await expectKept(/^(waiting|kept: run as root)/);
   });
   test('when its namespace comes back at the last moment', async () => {
@@ -191,9 +191,9 @@ describe('the leak collector keeps an attachment', () => {
     await looks(1);
     machine.names.clear();
     await looks(1);
-    machine.blind = 'EIO';
+    machine.directoryError = 'EIO';
     await looks(1);
-    machine.blind = undefined;
+    machine.directoryError = undefined;
     expect((await looks(1))[0]).toMatch(/^waiting/);
   });
   test('when it was added again in another namespace without a DEL', async () => {
@@ -218,7 +218,7 @@ describe('the leak collector keeps an attachment', () => {
     const before = machine.files.tree();
     const spoilt = machine.collector(broken);
     await spoilt.check(false);
-    machine.pass(minuteMs);
+    machine.advanceClock(minuteMs);
     expect((await spoilt.check(false))[0]?.reason).toMatch(/EIO/);
     expect(machine.held()).toEqual(['10.1.0.16']);
     expect(before.filter((name) => !machine.files.tree().includes(name))).toEqual([]);

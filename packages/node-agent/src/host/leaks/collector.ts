@@ -4,7 +4,7 @@
  * A wrong release duplicates a running container's address, while a missed one only costs an address until the next
  * boot. A claim is therefore released only if all of these hold:
  * - Its namespace was observed earlier.
- * - Its path was missing in consecutive checks at least `apartMs` apart, with no failed check between them.
+ * - Its path was missing in consecutive checks at least `minCheckGapMs` apart, with no failed check between them.
  * - One of the checks since it went missing found the namespace without a process and without another mount.
  * - The path is still missing after the claim was set aside, when no ADD can return it any more.
  *
@@ -34,18 +34,18 @@ import {
 } from '@hedgerow/core/claims';
 import type { LeakReport } from '../../contract/addresses.ts';
 import { eachInTurns, nextTurn } from '../../support/turns.ts';
-import { addressesHere } from './addressesHere.ts';
+import { liveAddressPaths } from './addressesHere.ts';
 import type { ClaimList, NamedClaim } from './claimList.ts';
 import { type CheckContext, classifyNamespace } from './judge.ts';
 import { type NamespaceObservation, readObservations, writeObservations } from './sights.ts';
 import {
-  indexNamesakes,
-  isSucceeded,
-  type Namesakes,
-  noteDoubt,
-  outlivedOf,
+  findSuperseded,
+  hasSuccessor,
+  indexByInode,
+  markDoubtful,
+  type SameInodeClaims,
 } from './successors.ts';
-import type { Blind, LeakCollector, Namespaces } from './types.ts';
+import type { InspectionFailure, LeakCollector, Namespaces } from './types.ts';
 
 /** The dependencies of the leak collector. */
 export interface CollectorOptions {
@@ -55,15 +55,15 @@ export interface CollectorOptions {
   readonly claims: ClaimList;
   /** Returns a monotonic time in milliseconds. */
   readonly nowMs: () => number;
-  /** Lists the addresses in the machine's other network namespaces. Default: `addressesHere`. */
-  readonly addresses?: typeof addressesHere;
+  /** Lists the addresses in the machine's other network namespaces. Default: `liveAddressPaths`. */
+  readonly addresses?: typeof liveAddressPaths;
 }
 
 /**
  * The least time between the two checks that must find a namespace missing before its claims are released. It is a
  * little less than the minute between checks, which is not exact.
  */
-export const apartMs = 55_000;
+export const minCheckGapMs = 55_000;
 /** Claims to handle per turn of the event loop. Releasing one takes dozens of file operations. */
 const leaksPerTurn = 8;
 
@@ -71,15 +71,15 @@ const leaksPerTurn = 8;
 export function createCollector(options: CollectorOptions): LeakCollector {
   const collector = new Collector(options);
   let last: Promise<unknown> = Promise.resolve();
-  function enqueueCheck(isDry: boolean, reports?: LeakReport[]): Promise<void> {
-    const next = last.then(() => collector.check(isDry, reports));
+  function enqueueCheck(isDryRun: boolean, reports?: LeakReport[]): Promise<void> {
+    const next = last.then(() => collector.check(isDryRun, reports));
     last = next.catch(() => undefined);
     return next;
   }
   return {
-    async check(isDry) {
+    async check(isDryRun) {
       const reports: LeakReport[] = [];
-      await enqueueCheck(isDry, reports);
+      await enqueueCheck(isDryRun, reports);
       return reports;
     },
     release: () => enqueueCheck(false),
@@ -92,14 +92,14 @@ interface Absence {
   /**
    * True if a check since `sinceMs` found the namespace unused. It has then ended, even if its inode is in use again.
    */
-  readonly isOver: boolean;
+  readonly hasEnded: boolean;
   /** The claims that had the same interface name and namespace inode when the namespace was first found missing. */
-  readonly namesakes: Namesakes;
+  readonly sameInodeClaims: SameInodeClaims;
 }
 
 /** A claim whose namespace is no longer at its path. */
-interface Ended {
-  readonly named: NamedClaim;
+interface EndedClaim {
+  readonly entry: NamedClaim;
   readonly why: string;
   /** True if another namespace is at that path now. */
   readonly isReplaced: boolean;
@@ -114,11 +114,11 @@ interface ClassifiedClaims {
 }
 
 /** What the current leak check has found. */
-interface Now {
-  readonly namesakesOf: (named: NamedClaim) => Namesakes;
-  readonly used: ReadonlySet<string> | Blind;
-  readonly living: Living;
-  readonly isDry: boolean;
+interface CheckState {
+  readonly findSameInode: (entry: NamedClaim) => SameInodeClaims;
+  readonly usedInodes: ReadonlySet<string> | InspectionFailure;
+  readonly whyStillLive: LivenessCheck;
+  readonly isDryRun: boolean;
 }
 
 class Collector {
@@ -132,34 +132,39 @@ class Collector {
     this.#options = options;
   }
 
-  /** Runs one leak check, which releases nothing with `isDry`. Appends its results to `reports`, if given. */
-  async check(isDry: boolean, reports: LeakReport[] | undefined): Promise<void> {
-    const { namespaces, files, place, nowMs, addresses = addressesHere } = this.#options;
-    const reportAs = (named: NamedClaim, state: LeakReport['state'], reason: string): void => {
-      reports?.push(leakReport(files, place, named, state, reason));
+  /** Runs one leak check, which releases nothing with `isDryRun`. Appends its results to `reports`, if given. */
+  async check(isDryRun: boolean, reports: LeakReport[] | undefined): Promise<void> {
+    const { namespaces, files, place, nowMs, addresses = liveAddressPaths } = this.#options;
+    const reportAs = (entry: NamedClaim, state: LeakReport['state'], reason: string): void => {
+      reports?.push(leakReport(files, place, entry, state, reason));
     };
     const claims = await this.#options.claims();
     // Take the time before reading any path, so that one slow leak check never counts as two.
     const checkedAtMs = nowMs();
-    const { seen, gone, replaced } = await this.#classifyClaims(claims, (named, reason) =>
-      reportAs(named, 'kept', reason),
+    const { seen, gone, replaced } = await this.#classifyClaims(claims, (entry, reason) =>
+      reportAs(entry, 'kept', reason),
     );
     const absent = [...gone, ...replaced];
     if (absent.length === 0) return this.#absences.clear();
-    const present = seen.filter((named) => !replaced.has(named));
-    const namesakesOf = await indexNamesakes(present, (named) => this.#inodeOf(named));
-    const used = await namespaces.inUse();
-    const now = { namesakesOf, used, isDry, living: createLiving(addresses) };
-    await this.#noteAbsences(absent, now);
-    for (const [at, named] of absent.entries()) {
+    const present = seen.filter((entry) => !replaced.has(entry));
+    const findSameInode = await indexByInode(present, (entry) => this.#inodeOf(entry));
+    const usedInodes = await namespaces.inUse();
+    const checkState = {
+      findSameInode,
+      usedInodes,
+      isDryRun,
+      whyStillLive: createLivenessCheck(addresses),
+    };
+    await this.#recordAbsences(absent, checkState);
+    for (const [at, entry] of absent.entries()) {
       if (at % leaksPerTurn === 0) await nextTurn();
-      const leftMs = Math.min(this.#absenceOf(named).sinceMs - checkedAtMs, 0) + apartMs;
+      const leftMs = Math.min(this.#absenceOf(entry).sinceMs - checkedAtMs, 0) + minCheckGapMs;
       if (leftMs > 0 && reports === undefined) continue;
-      const isReplaced = replaced.has(named);
-      const why = `${named.netns} is ${isReplaced ? 'now a different namespace' : 'gone'}`;
-      if (leftMs > 0) reportAs(named, 'waiting', `${why}; ${pendingReleaseText(leftMs)}`);
+      const isReplaced = replaced.has(entry);
+      const why = `${entry.netns} is ${isReplaced ? 'now a different namespace' : 'gone'}`;
+      if (leftMs > 0) reportAs(entry, 'waiting', `${why}; ${pendingReleaseText(leftMs)}`);
       else {
-        const report = await this.#freeUnused({ named, why, isReplaced }, now);
+        const report = await this.#freeUnused({ entry, why, isReplaced }, checkState);
         reports?.push(report);
       }
     }
@@ -168,7 +173,7 @@ class Collector {
   /** Checks whether each claim's network namespace is still at its path, and stores where each namespace was seen. */
   async #classifyClaims(
     claims: readonly NamedClaim[],
-    onUnknown: (named: NamedClaim, reason: string) => void,
+    onUnknown: (entry: NamedClaim, reason: string) => void,
   ): Promise<ClassifiedClaims> {
     const { namespaces, files, place } = this.#options;
     const known = this.#observations ?? (await readObservations(files, place));
@@ -177,38 +182,41 @@ class Collector {
     const seen: NamedClaim[] = [];
     const gone: NamedClaim[] = [];
     const replaced = new Set<NamedClaim>();
-    await eachInTurns(claims, (named) => {
-      if (named.sight !== undefined && !known.has(named.claim))
-        known.set(named.claim, { ...named.sight, isDoubtful: false });
-      const before = known.get(named.claim);
-      const verdict = classifyNamespace(context, named.netns, before);
+    await eachInTurns(claims, (entry) => {
+      if (entry.sight !== undefined && !known.has(entry.claim))
+        known.set(entry.claim, { ...entry.sight, isDoubtful: false });
+      const before = known.get(entry.claim);
+      const verdict = classifyNamespace(context, entry.netns, before);
       const observation = verdict.kind === 'present' ? verdict.observation : before;
-      if (observation !== undefined) observations.set(named.claim, observation);
-      if (verdict.kind === 'unknown') onUnknown(named, verdict.reason);
-      if (verdict.kind === 'present') seen.push(named);
-      if (verdict.kind === 'gone') gone.push(named);
-      if (verdict.kind === 'replaced') replaced.add(named);
+      if (observation !== undefined) observations.set(entry.claim, observation);
+      if (verdict.kind === 'unknown') onUnknown(entry, verdict.reason);
+      if (verdict.kind === 'present') seen.push(entry);
+      if (verdict.kind === 'gone') gone.push(entry);
+      if (verdict.kind === 'replaced') replaced.add(entry);
     });
-    await eachInTurns(await outlivedOf(seen), (named) => {
-      replaced.add(named);
-      noteDoubt(named, observations, known);
+    await eachInTurns(await findSuperseded(seen), (entry) => {
+      replaced.add(entry);
+      markDoubtful(entry, observations, known);
     });
     this.#observations = observations;
     await writeObservations(files, place, observations, known);
     return { seen, gone, replaced };
   }
 
-  async #noteAbsences(absent: readonly NamedClaim[], { namesakesOf, used }: Now): Promise<void> {
+  async #recordAbsences(
+    absent: readonly NamedClaim[],
+    { findSameInode, usedInodes }: CheckState,
+  ): Promise<void> {
     const absences = new Map<string, Absence>();
     const nowMs = this.#options.nowMs();
-    await eachInTurns(absent, (named) => {
-      const { sinceMs, isOver, namesakes } = this.#absences.get(named.claim) ?? {
+    await eachInTurns(absent, (entry) => {
+      const { sinceMs, hasEnded, sameInodeClaims } = this.#absences.get(entry.claim) ?? {
         sinceMs: nowMs,
-        isOver: false,
-        namesakes: namesakesOf(named),
+        hasEnded: false,
+        sameInodeClaims: findSameInode(entry),
       };
-      const isUnused = !('problem' in used) && !used.has(this.#inodeOf(named));
-      absences.set(named.claim, { sinceMs, isOver: isOver || isUnused, namesakes });
+      const isUnused = !('problem' in usedInodes) && !usedInodes.has(this.#inodeOf(entry));
+      absences.set(entry.claim, { sinceMs, hasEnded: hasEnded || isUnused, sameInodeClaims });
     });
     this.#absences = absences;
   }
@@ -221,26 +229,29 @@ class Collector {
     return this.#absences.get(claim) as Absence;
   }
 
-  async #freeUnused(ended: Ended, { namesakesOf, used, isDry, living }: Now): Promise<LeakReport> {
+  async #freeUnused(
+    ended: EndedClaim,
+    { findSameInode, usedInodes, isDryRun, whyStillLive }: CheckState,
+  ): Promise<LeakReport> {
     const { files, place } = this.#options;
-    const { named, why, isReplaced } = ended;
+    const { entry, why, isReplaced } = ended;
     const reportAs = (state: LeakReport['state'], reason: string): LeakReport =>
-      leakReport(files, place, named, state, reason);
-    const { isOver, namesakes } = this.#absenceOf(named);
-    const isEnded = isOver || isSucceeded(named, namesakes, namesakesOf(named));
-    if (!isEnded && 'problem' in used) return reportAs('kept', used.problem);
+      leakReport(files, place, entry, state, reason);
+    const { hasEnded, sameInodeClaims } = this.#absenceOf(entry);
+    const isEnded = hasEnded || hasSuccessor(entry, sameInodeClaims, findSameInode(entry));
+    if (!isEnded && 'problem' in usedInodes) return reportAs('kept', usedInodes.problem);
     if (!isEnded) return reportAs('kept', `${why}, but its namespace is still in use`);
-    const report = reportAs(isDry ? 'due' : 'freed', why);
-    const isUnseen = isReplaced || this.#observations?.get(named.claim)?.isDoubtful === true;
-    const problem = isUnseen ? await living(report.address) : undefined;
+    const report = reportAs(isDryRun ? 'due' : 'freed', why);
+    const isUnobserved = isReplaced || this.#observations?.get(entry.claim)?.isDoubtful === true;
+    const problem = isUnobserved ? await whyStillLive(report.address) : undefined;
     if (problem !== undefined) return reportAs('kept', `${why}, but ${problem}`);
-    if (isDry) return report;
+    if (isDryRun) return report;
     const failure = this.#freeOne(ended);
     return failure === undefined ? report : { ...report, state: 'kept', reason: failure };
   }
 
   /** Releases one claim, synchronously. Returns the reason if it did not. */
-  #freeOne({ named: { attachment, claim, netns }, isReplaced }: Ended): string | undefined {
+  #freeOne({ entry: { attachment, claim, netns }, isReplaced }: EndedClaim): string | undefined {
     const { files, place, namespaces } = this.#options;
     const read = files.readlink(recordPath(place, attachment, claim));
     const record = typeof read === 'string' ? undefined : parseRecord(read.target);
@@ -292,16 +303,16 @@ function leakReport(
  * Returns why a claim's address may still be in use, or undefined if it is unused. `address` is undefined for the claim
  * of an unfinished ADD.
  */
-type Living = (address: string | undefined) => Promise<string | undefined>;
+type LivenessCheck = (address: string | undefined) => Promise<string | undefined>;
 
 /** Creates a check for whether any namespace has an address. It inspects the machine only once, at the first call. */
-function createLiving(readAddresses: typeof addressesHere): Living {
-  let found: ReturnType<typeof addressesHere> | undefined;
+function createLivenessCheck(readAddresses: typeof liveAddressPaths): LivenessCheck {
+  let found: ReturnType<typeof liveAddressPaths> | undefined;
   return async (address) => {
     if (address === undefined) return undefined;
     found ??= readAddresses();
-    const here = await found;
-    if (!here.ok) return here.error.message;
-    return here.value.has(address) ? 'a container has its address' : undefined;
+    const liveAddresses = await found;
+    if (!liveAddresses.ok) return liveAddresses.error.message;
+    return liveAddresses.value.has(address) ? 'a container has its address' : undefined;
   };
 }

@@ -1,9 +1,9 @@
 export {
-  type AddressesSeen,
-  addressesHere,
+  type AddressScan,
   addressesOfHost,
-  addressesSeen,
-  whereSeen,
+  describeNamespace,
+  liveAddressPaths,
+  scanAddresses,
 } from './addressesHere.ts';
 export { type ClaimList, createClaimList } from './claimList.ts';
 export { createCollector } from './collector.ts';
@@ -12,6 +12,11 @@ export { machineNamespaces } from './namespaces.ts';
 export { readNetFile } from './netFiles.ts';
 export { probeSocket, releaseKilledProbes, releaseProbe } from './probeClaims.ts';
 export { readLinks } from './readMounted.ts';
-export { inSandboxes, mountedSandboxes, noteSandboxes, type Sandbox } from './sandboxes.ts';
+export {
+  addressesInSandboxes,
+  mountedSandboxes,
+  recordSandboxes,
+  type Sandbox,
+} from './sandboxes.ts';
 export { readObservation } from './sights.ts';
 export type { Namespaces } from './types.ts';

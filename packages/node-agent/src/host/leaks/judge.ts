@@ -7,10 +7,10 @@
  */
 import { posix } from 'node:path';
 import type { NamespaceObservation } from './sights.ts';
-import type { Blind, NamespaceDirectory, Namespaces } from './types.ts';
+import type { InspectionFailure, NamespaceDirectory, Namespaces } from './types.ts';
 
 /** The state of a claim's network namespace, as judged from its path. */
-export type Verdict =
+export type NamespaceVerdict =
   | { readonly kind: 'present'; readonly observation: NamespaceObservation }
   | { readonly kind: 'gone' }
   /** The path now leads to a different namespace than when it was last observed. */
@@ -20,7 +20,7 @@ export type Verdict =
 /** The state of one leak check, which reads each directory of namespaces only once. */
 export interface CheckContext {
   readonly namespaces: Namespaces;
-  readonly directories: Map<string, NamespaceDirectory | Blind>;
+  readonly directories: Map<string, NamespaceDirectory | InspectionFailure>;
 }
 
 /** Checks the path `netns` against `observation`, the last observation of its namespace. */
@@ -28,7 +28,7 @@ export function classifyNamespace(
   context: CheckContext,
   netns: string,
   observation: NamespaceObservation | undefined,
-): Verdict {
+): NamespaceVerdict {
   const problem = pathProblem(netns);
   if (problem !== undefined) return { kind: 'unknown', reason: problem };
   const path = posix.dirname(netns);
@@ -43,7 +43,7 @@ export function classifyNamespace(
       reason: `${netns} was never seen here; it may be in another mount namespace`,
     };
   }
-  return observation.directory === directory.id ? { kind: 'gone' } : otherDirectory(path);
+  return observation.directory === directory.id ? { kind: 'gone' } : directoryChangedVerdict(path);
 }
 
 function classifyExistingPath(
@@ -51,16 +51,18 @@ function classifyExistingPath(
   netns: string,
   { id }: NamespaceDirectory,
   observation: NamespaceObservation | undefined,
-): Verdict {
+): NamespaceVerdict {
   const inode = namespaces.inodeAt(netns);
   if (inode === undefined)
     return { kind: 'unknown', reason: `${netns} exists, but no namespace is visible at that path` };
   if (observation === undefined || observation.inode === inode)
     return { kind: 'present', observation: { directory: id, inode, isDoubtful: false } };
-  return observation.directory === id ? { kind: 'replaced' } : otherDirectory(posix.dirname(netns));
+  return observation.directory === id
+    ? { kind: 'replaced' }
+    : directoryChangedVerdict(posix.dirname(netns));
 }
 
-function otherDirectory(path: string): Verdict {
+function directoryChangedVerdict(path: string): NamespaceVerdict {
   return {
     kind: 'unknown',
     reason: `${path} is no longer the directory in which the namespace was seen`,
@@ -81,12 +83,12 @@ function pathProblem(netns: string): string | undefined {
 
 /**
  * The state of a namespace's path, for reports and operators' commands. It is `gone` if its directory exists without
- * the name, or its process has ended. With `seenIn`, the directory must be the one in which it was observed.
+ * the name, or its process has ended. With `observedDirectory`, the directory must be the one in which it was observed.
  */
 export function namespaceState(
   namespaces: Namespaces,
   netns: string,
-  seenIn?: string,
+  observedDirectory?: string,
 ): 'present' | 'gone' | 'unknown' {
   if (!netns.startsWith('/')) return 'unknown';
   const directory = namespaces.directory(posix.dirname(netns));
@@ -95,5 +97,5 @@ export function namespaceState(
     return hasEnded ? 'gone' : 'unknown';
   }
   if (!namespaces.isAbsent(netns)) return 'present';
-  return seenIn === undefined || seenIn === directory.id ? 'gone' : 'unknown';
+  return observedDirectory === undefined || observedDirectory === directory.id ? 'gone' : 'unknown';
 }

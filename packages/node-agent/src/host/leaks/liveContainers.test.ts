@@ -55,15 +55,15 @@ class World {
     // Its name becomes that of another namespace and container, whether or not a process goes on in it.
     const former = this.#containers.get((which + 1) % 3);
     if (kind === 'reuse' && container === undefined && former !== undefined) {
-      machine.pass(1);
+      machine.advanceClock(1);
       this.#add(which, former.path);
     }
     if (kind === 'del' && container !== undefined) {
       machine.del(`c${which}`);
       this.#containers.delete(which);
     }
-    if (kind === 'blind') machine.blind = 'EACCES';
-    if (kind === 'sight') machine.blind = undefined;
+    if (kind === 'blind') machine.directoryError = 'EACCES';
+    if (kind === 'sight') machine.directoryError = undefined;
     if (kind === 'cover') machine.directories.set('/run/netns', `${which}:9`);
     if (kind === 'restart') this.#collector = machine.collector();
     if (kind === 'look') await this.#look(which);
@@ -72,7 +72,7 @@ class World {
 
   /** After the last event, the collector must release every dead container whose namespace it has seen. */
   async settle(): Promise<void> {
-    this.machine.blind = undefined;
+    this.machine.directoryError = undefined;
     await this.#look(1);
     for (const { path, inode } of this.#containers.values()) {
       if (!this.machine.names.has(path)) continue;
@@ -105,10 +105,10 @@ class World {
   async #look(times: number): ReturnType<LeakCollector['check']> {
     let last: Awaited<ReturnType<LeakCollector['check']>> = [];
     for (let look = 0; look < times; look++) {
-      this.machine.pass(minuteMs);
-      this.machine.set.clear();
+      this.machine.advanceClock(minuteMs);
+      this.machine.liveAddresses.clear();
       for (const each of this.#containers.values())
-        if (this.#isAlive(each)) this.machine.set.add(each.address);
+        if (this.#isAlive(each)) this.machine.liveAddresses.add(each.address);
       last = await this.#collector.check(false);
     }
     return last;

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { CountedFiles } from '../../support/testTurns.ts';
 import { stepsPerTurn } from '../../support/turns.ts';
 import { createClaimList } from './claimList.ts';
-import { apartMs, createCollector } from './collector.ts';
+import { createCollector, minCheckGapMs } from './collector.ts';
 import { readObservation } from './sights.ts';
 import { TestMachine } from './testMachine.ts';
 
@@ -36,7 +36,7 @@ async function costOfRelease(count: number) {
   });
   const cost = await counted.cost(async () => {
     await collector.check(false);
-    machine.pass(apartMs);
+    machine.advanceClock(minCheckGapMs);
     await collector.check(false);
   });
   expect(machine.held()).toHaveLength(count / 2);
@@ -54,7 +54,7 @@ test("containers that restart between the leak collector's slices keep their add
   const machine = halfGone(300);
   const collector = machine.collector();
   await collector.check(false);
-  machine.pass(apartMs);
+  machine.advanceClock(minCheckGapMs);
   const living = new Set<string>();
   let turn = 0;
   await new CountedFiles(machine.files).cost(
@@ -77,7 +77,7 @@ test('a single check of the leak collector releases nothing, however long it tak
   const collector = machine.collector();
   await new CountedFiles(machine.files).cost(
     () => collector.check(false),
-    () => machine.pass(apartMs),
+    () => machine.advanceClock(minCheckGapMs),
   );
   expect(machine.held()).toHaveLength(100);
 });
@@ -91,7 +91,7 @@ test('a library allocation is kept while its namespace lives on under another na
   await collector.release();
   machine.names.delete(pathOf(0));
   await collector.release();
-  machine.pass(apartMs);
+  machine.advanceClock(minCheckGapMs);
   expect(await collector.check(false)).toMatchObject([{ container: 'c0', state: 'kept' }]);
 });
 

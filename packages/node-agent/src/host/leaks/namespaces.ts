@@ -2,10 +2,10 @@
 import { existsSync, lstatSync, readdirSync, readlinkSync, statfsSync, statSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { eachInTurns } from '../../support/turns.ts';
-import type { Blind, Namespaces } from './types.ts';
+import type { InspectionFailure, Namespaces } from './types.ts';
 
 /** The file system type of a namespace file: NSFS_MAGIC in Linux's include/uapi/linux/magic.h. */
-const nsfs = 0x6e736673;
+const nsfsMagic = 0x6e736673;
 
 /** The namespaces of the machine that this process runs on. */
 export const machineNamespaces: Namespaces = {
@@ -14,7 +14,7 @@ export const machineNamespaces: Namespaces = {
       const { dev, ino } = statSync(path);
       return { id: `${dev}:${ino}`, names: new Set(readdirSync(path)) };
     } catch (error) {
-      return { problem: `${path} cannot be read (${codeOf(error)})` };
+      return { problem: `${path} cannot be read (${errorCode(error)})` };
     }
   },
   inodeAt(path) {
@@ -31,13 +31,13 @@ export const machineNamespaces: Namespaces = {
   async inUse() {
     try {
       const used = new Set((await mountedNamespaces()).map(({ inode }) => inode));
-      const seen = await namespacesOfProcesses();
-      const unknown = await unknownAmong(seen);
+      const processes = await namespacesOfProcesses();
+      const unknown = await hiddenNamespaceProblem(processes);
       if (unknown !== undefined) return { problem: unknown };
-      for (const inode of seen.members.keys()) used.add(inode);
+      for (const inode of processes.pidsByInode.keys()) used.add(inode);
       return used;
     } catch (error) {
-      return { problem: `/proc cannot be read (${codeOf(error)})` };
+      return { problem: `/proc cannot be read (${errorCode(error)})` };
     }
   },
 };
@@ -46,42 +46,42 @@ export const machineNamespaces: Namespaces = {
 let nsfsDevice: number | undefined;
 
 /** The inode of the namespace that is mounted at a path; undefined if none is. */
-export function inodeOrProblem(path: string): string | Blind | undefined {
+export function inodeOrProblem(path: string): string | InspectionFailure | undefined {
   try {
     const { dev, ino } = statSync(path);
     nsfsDevice ??= statSync('/proc/self/ns/net', { throwIfNoEntry: false })?.dev;
     if (dev === nsfsDevice) return String(ino);
-    return statfsSync(path).type === nsfs ? String(statSync(path).ino) : undefined;
+    return statfsSync(path).type === nsfsMagic ? String(statSync(path).ino) : undefined;
   } catch (error) {
-    const code = codeOf(error);
+    const code = errorCode(error);
     if (code === 'ENOENT' || code === 'ENOTDIR') return undefined;
     return { problem: `${path} cannot be read (${code})` };
   }
 }
 
 /** The processes of this machine, grouped by network namespace. */
-export interface Seen {
+export interface ProcessNamespaces {
   /** The PIDs in each network namespace, by the namespace's inode. */
-  readonly members: ReadonlyMap<string, readonly string[]>;
+  readonly pidsByInode: ReadonlyMap<string, readonly string[]>;
   /** The PIDs of processes whose namespace this process may not read. */
-  readonly closed: readonly string[];
+  readonly unreadablePids: readonly string[];
   /** Inode of the namespace that this process is in. */
-  readonly own: string | undefined;
+  readonly ownInode: string | undefined;
 }
 
 /** Groups all processes by network namespace. Throws if /proc belongs to another PID namespace. */
-export async function namespacesOfProcesses(): Promise<Seen> {
+export async function namespacesOfProcesses(): Promise<ProcessNamespaces> {
   const pids = readdirSync('/proc').filter((name) => /^\d+$/.test(name));
   if (!pids.includes(String(process.pid))) throw new Error('it shows other processes');
-  const members = new Map<string, string[]>();
-  const closed: string[] = [];
+  const pidsByInode = new Map<string, string[]>();
+  const unreadablePids: string[] = [];
   await eachInTurns(pids, (pid) => {
     const inode = namespaceOf(pid);
-    if (inode === undefined) closed.push(pid);
-    else if (members.has(inode)) members.get(inode)?.push(pid);
-    else if (inode !== '') members.set(inode, [pid]);
+    if (inode === undefined) unreadablePids.push(pid);
+    else if (pidsByInode.has(inode)) pidsByInode.get(inode)?.push(pid);
+    else if (inode !== '') pidsByInode.set(inode, [pid]);
   });
-  return { members, closed, own: namespaceOf('self') };
+  return { pidsByInode, unreadablePids, ownInode: namespaceOf('self') };
 }
 
 /** The inode of a process's network namespace: '' if the process has ended, and undefined if access is denied. */
@@ -89,7 +89,7 @@ export function namespaceOf(pid: string): string | undefined {
   try {
     return inodeOf(readlinkSync(`/proc/${pid}/ns/net`));
   } catch (error) {
-    const code = codeOf(error);
+    const code = errorCode(error);
     return code === 'ENOENT' || code === 'ESRCH' ? '' : undefined;
   }
 }
@@ -98,15 +98,18 @@ export function namespaceOf(pid: string): string | undefined {
  * Returns a problem if an unreadable process may be in a namespace that no readable process is in. The inode of
  * /proc/PID/net/stat needs no privilege, and is the same for all processes of one namespace.
  */
-async function unknownAmong({ members, closed }: Seen): Promise<string | undefined> {
-  if (closed.length === 0) return undefined;
+async function hiddenNamespaceProblem({
+  pidsByInode,
+  unreadablePids,
+}: ProcessNamespaces): Promise<string | undefined> {
+  if (unreadablePids.length === 0) return undefined;
   const known = new Set<number | undefined>();
-  await eachInTurns(members.values(), (pids) => known.add(netStatOf(pids.at(-1) ?? '')));
+  await eachInTurns(pidsByInode.values(), (pids) => known.add(netStatOf(pids.at(-1) ?? '')));
   let unknown: string | undefined;
-  await eachInTurns(closed, (pid) => {
+  await eachInTurns(unreadablePids, (pid) => {
     if (unknown !== undefined) return;
-    const own = netStatOf(pid);
-    if (own === undefined ? existsSync(`/proc/${pid}`) : !known.has(own)) unknown = pid;
+    const statInode = netStatOf(pid);
+    if (statInode === undefined ? existsSync(`/proc/${pid}`) : !known.has(statInode)) unknown = pid;
   });
   if (unknown === undefined) return undefined;
   return `the namespace of process ${unknown} cannot be read; run as root, with CAP_SYS_PTRACE`;
@@ -122,7 +125,7 @@ export function netStatOf(pid: string): number | undefined {
 }
 
 /** A mount of a network namespace. */
-interface Mounted {
+interface NamespaceMount {
   readonly inode: string;
   readonly path: string;
 }
@@ -131,29 +134,29 @@ interface Mounted {
  * Lists the network namespaces that are mounted for a process. In proc_pid_mountinfo(5), the fourth field is
  * `net:[inode]` and the fifth is the mount point. Rejects without /proc.
  */
-export async function mountedNamespaces(pid = 'self'): Promise<readonly Mounted[]> {
+export async function mountedNamespaces(pid = 'self'): Promise<readonly NamespaceMount[]> {
   const text = await readFile(`/proc/${pid}/mountinfo`, 'utf8');
-  const mounts: Mounted[] = [];
+  const mounts: NamespaceMount[] = [];
   await eachInTurns(
     text.matchAll(/^\S+ \S+ \S+ net:\[(\d+)\] (\S+)/gm),
-    ([, inode = '', path = '']) => mounts.push({ inode, path: unescaped(path) }),
+    ([, inode = '', path = '']) => mounts.push({ inode, path: unescapePath(path) }),
   );
   return mounts;
 }
 
 /** True if this process has another root file system than process 1, as in a container. */
 export async function hasOwnRoot(): Promise<boolean> {
-  const [own, first] = await Promise.all(
+  const [ownRoot, initRoot] = await Promise.all(
     ['self', '1'].map(async (pid) => {
       const text = await readFile(`/proc/${pid}/mountinfo`, 'utf8').catch(() => '');
       return /^\S+ \S+ (\S+ \S+) \/ /m.exec(text)?.[1];
     }),
   );
-  return own !== first;
+  return ownRoot !== initRoot;
 }
 
 /** Decodes a path from mountinfo, in which the kernel writes white space and backslashes in octal. */
-function unescaped(path: string): string {
+function unescapePath(path: string): string {
   return path.replace(/\\([0-7]{3})/g, (_, code) => String.fromCharCode(Number.parseInt(code, 8)));
 }
 
@@ -161,6 +164,6 @@ function inodeOf(text: string): string {
   return /^net:\[(\d+)\]$/.exec(text)?.[1] ?? '';
 }
 
-function codeOf(error: unknown): string {
+function errorCode(error: unknown): string {
   return (error as NodeJS.ErrnoException).code ?? 'unknown error';
 }

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import { addressesOfHost, addressesSeen } from './addressesHere.ts';
+import { addressesOfHost, scanAddresses } from './addressesHere.ts';
 import { namespaceOf } from './namespaces.ts';
-import { ofList, ofTrie } from './netFiles.ts';
+import { parseFibTrie, parseIfInet6 } from './netFiles.ts';
 
 it('reads local addresses as the kernel lists them', () => {
   const trie = `Local:
@@ -16,15 +16,15 @@ it('reads local addresses as the kernel lists them', () => {
         /32 link UNICAST
         /32 host LOCAL
 `;
-  expect(ofTrie(trie)).toEqual(['10.0.1.5', '10.0.1.70']);
+  expect(parseFibTrie(trie)).toEqual(['10.0.1.5', '10.0.1.70']);
   const list = 'fd000000000000000000000000000005 02 40 00 80     eth0\n';
-  expect(ofList(list)).toEqual(['fd00:0000:0000:0000:0000:0000:0000:0005']);
+  expect(parseIfInet6(list)).toEqual(['fd00:0000:0000:0000:0000:0000:0000:0005']);
 });
 
 it("the scan for container addresses skips the agent's own network namespace", async () => {
   expect(addressesOfHost()).toContain('127.0.0.1');
   // A namespace is read through its first process, which is rarely this one.
-  const { addresses } = await addressesSeen();
+  const { addresses } = await scanAddresses();
   expect(addresses.filter(({ process }) => namespaceOf(process) === namespaceOf('self'))).toEqual(
     [],
   );

@@ -14,19 +14,19 @@ export function readNetFile(process: string, name: string): string | undefined {
 export function addressesOfProcess(process: string): readonly string[] | undefined {
   const trie = readNetFile(process, 'fib_trie');
   if (trie === undefined) return undefined;
-  return [...ofTrie(trie), ...ofList(readNetFile(process, 'if_inet6') ?? '')];
+  return [...parseFibTrie(trie), ...parseIfInet6(readNetFile(process, 'if_inet6') ?? '')];
 }
 
 /**
  * Reads the local IPv4 addresses from `fib_trie`. Each is a line like `|-- 10.0.0.5` with `/32 host LOCAL` below it.
  */
-export function ofTrie(text: string): readonly string[] {
+export function parseFibTrie(text: string): readonly string[] {
   const found = text.matchAll(/\|-- ([\d.]+)\n(?: +\/32 .*\n)*? +\/32 host LOCAL/g);
   return [...new Set([...found].map(([, address = '']) => address))];
 }
 
 /** Reads the IPv6 addresses from `if_inet6`, in which each line begins with one as 32 hex digits. */
-export function ofList(text: string): readonly string[] {
+export function parseIfInet6(text: string): readonly string[] {
   const found = text.matchAll(/^([\da-f]{32}) /gm);
   return [...found].map(([, digits = '']) => digits.replaceAll(/(.{4})(?!$)/g, '$1:'));
 }

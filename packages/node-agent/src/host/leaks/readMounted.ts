@@ -3,11 +3,11 @@
 import { existsSync } from 'node:fs';
 import { ownPlugin } from '../../support/ownPlugin.ts';
 import { runProgram } from '../../support/programs.ts';
-import { ofList, ofTrie } from './netFiles.ts';
-import type { Blind } from './types.ts';
+import { parseFibTrie, parseIfInet6 } from './netFiles.ts';
+import type { InspectionFailure } from './types.ts';
 
 /** The addresses of one namespace, or why they are unknown. */
-export type Reading = readonly string[] | Blind;
+export type NamespaceReading = readonly string[] | InspectionFailure;
 
 const limits = { timeout: 5_000, killSignal: 'SIGKILL', maxBuffer: 64 * 1024 * 1024 } as const;
 /** The most namespace paths to pass to one process, which keeps its command line well below the kernel's limit. */
@@ -17,16 +17,18 @@ const pathsPerCall = 1_000;
  * Reads the addresses of the network namespace at each path. Netlink needs CAP_NET_ADMIN and the statically linked
  * plugin. The fallback, `nsenter`, needs CAP_SYS_ADMIN.
  */
-export async function readMounted(paths: readonly string[]): Promise<readonly Reading[]> {
-  const readings: Reading[] = [];
+export async function readMountedAddresses(
+  paths: readonly string[],
+): Promise<readonly NamespaceReading[]> {
+  const readings: NamespaceReading[] = [];
   for (let at = 0; at < paths.length; at += pathsPerCall)
-    readings.push(...(await byNetlink(paths.slice(at, at + pathsPerCall))));
+    readings.push(...(await readViaNetlink(paths.slice(at, at + pathsPerCall))));
   for (const [at, reading] of readings.entries()) {
     const path = paths[at] ?? '';
     if (!('problem' in reading) || !existsSync(path)) continue;
-    const entered = await byEntering(path);
-    if (entered === 'denied') break;
-    readings[at] = entered ?? reading;
+    const nsenterResult = await readViaNsenter(path);
+    if (nsenterResult === 'denied') break;
+    readings[at] = nsenterResult ?? reading;
   }
   return readings;
 }
@@ -48,7 +50,7 @@ export async function readLinks(
  * Runs the plugin to read the addresses of these network namespaces over netlink. The plugin's code for that is in
  * packages/cni/native/addresses.c.
  */
-async function byNetlink(paths: readonly string[]): Promise<readonly Reading[]> {
+async function readViaNetlink(paths: readonly string[]): Promise<readonly NamespaceReading[]> {
   const lines = await netlinkLines('list-addresses', paths);
   return paths.map((_, at) => {
     const [status, ...rest] = (lines[at] ?? '').split(' ');
@@ -65,10 +67,10 @@ async function netlinkLines(verb: string, paths: readonly string[]): Promise<rea
 }
 
 /** Reads a namespace's addresses with `nsenter`. Returns `denied` if this process may not enter any namespace. */
-async function byEntering(path: string): Promise<readonly string[] | 'denied' | undefined> {
+async function readViaNsenter(path: string): Promise<readonly string[] | 'denied' | undefined> {
   const files = ['fib_trie', 'if_inet6'].map((name) => `/proc/self/net/${name}`).filter(existsSync);
   const options = { ...limits, env: { ...process.env, LC_ALL: 'C' } };
   const { error, stdout } = await runProgram('nsenter', [`-n${path}`, 'cat', ...files], options);
-  if (error === null) return [...ofTrie(stdout), ...ofList(stdout)];
+  if (error === null) return [...parseFibTrie(stdout), ...parseIfInet6(stdout)];
   return /not permitted|spawn nsenter/.test(String(error)) ? 'denied' : undefined;
 }

@@ -18,7 +18,7 @@ beforeEach(() => {
 async function looks(count: number): Promise<readonly string[]> {
   const told: string[] = [];
   for (let look = 0; look < count; look++) {
-    machine.pass(60_000);
+    machine.advanceClock(60_000);
     const reports = await collector.check(false);
     told.push(reports.map(({ state, reason }) => `${state}: ${reason}`).join());
   }
@@ -27,7 +27,7 @@ async function looks(count: number): Promise<readonly string[]> {
 
 /** `ip netns del web; ip netns add web`, and a container in it. */
 function replace(as?: string): string {
-  machine.pass(1);
+  machine.advanceClock(1);
   if (as === undefined) machine.open(path);
   else machine.names.set(path, as);
   return machine.add('new', path);
@@ -73,18 +73,18 @@ test('a container that lives on in its namespace without a name keeps its addres
 
 test('a live container keeps its address if its namespace lost its name before the leak collector saw it', async () => {
   machine.used.add(inode);
-  machine.set.add('10.1.0.16');
+  machine.liveAddresses.add('10.1.0.16');
   replace();
   for (const told of (await looks(4)).slice(1)) expect(told).toMatch(/^kept: .*has its address/);
   expect(machine.held()).toContain('10.1.0.16');
-  machine.set.clear();
+  machine.liveAddresses.clear();
   expect((await looks(1))[0]).toMatch(/^freed/);
 });
 
 test('an ADD into an occupied namespace, which the main plugin then refuses, releases no other address', async () => {
   await looks(1);
   for (const id of ['b', 'c', 'd']) {
-    machine.pass(1);
+    machine.advanceClock(1);
     machine.add(id, path);
     expect((await looks(1))[0]).toMatch(/^(waiting|kept)/);
     machine.del(id);
@@ -94,7 +94,7 @@ test('an ADD into an occupied namespace, which the main plugin then refuses, rel
 
 test('the leak collector keeps library allocations that share a namespace', async () => {
   for (const containerId of ['a', 'b']) {
-    machine.pass(1);
+    machine.advanceClock(1);
     machine.addFor({ network: 'library', containerId, ifname: 'lib0' }, path);
   }
   machine.del('old');
@@ -104,20 +104,20 @@ test('the leak collector keeps library allocations that share a namespace', asyn
 
 test('an address that another container still has is kept, although its own namespace has ended', async () => {
   await looks(1);
-  machine.set.add('10.1.0.16');
+  machine.liveAddresses.add('10.1.0.16');
   replace();
   expect((await looks(2))[1]).toMatch(/^kept: .*has its address/);
 });
 
 test('an address is kept while some container cannot be inspected', async () => {
-  machine.blindAddresses = 'Cannot inspect all containers.';
+  machine.addressError = 'Cannot inspect all containers.';
   replace();
   expect((await looks(2))[1]).toMatch(/^kept: .*Cannot inspect/);
 });
 
 test('a container whose namespace was never seen keeps its address after its successor ends and the agent restarts', async () => {
   machine.used.add(inode);
-  machine.set.add('10.1.0.16');
+  machine.liveAddresses.add('10.1.0.16');
   replace();
   await looks(1);
   machine.del('new');

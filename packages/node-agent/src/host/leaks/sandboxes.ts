@@ -17,7 +17,7 @@ export interface Sandbox {
 }
 
 /** A sandbox as the run directory stores it. `directory` identifies the directory in which `path` was seen. */
-type Noted = Sandbox & { readonly directory: string };
+type StoredSandbox = Sandbox & { readonly directory: string };
 
 /**
  * Lists the mounted network namespaces, except that of this process. Container runtimes mount the namespace of every
@@ -27,49 +27,49 @@ export async function mountedSandboxes(): Promise<readonly Sandbox[]> {
   const { directory, inodeAt } = machineNamespaces;
   const idOf = (path: string): unknown => Reflect.get(directory(path), 'id');
   // In a container, the host's mounts are those of process 1.
-  const isInside = idOf('/proc/1/root') !== undefined && idOf('/proc/1/root') !== idOf('/');
-  const ofHost = isInside ? await mountedNamespaces('1') : [];
+  const isInContainer = idOf('/proc/1/root') !== undefined && idOf('/proc/1/root') !== idOf('/');
+  const hostMounts = isInContainer ? await mountedNamespaces('1') : [];
   const all = [
-    ...ofHost.map(({ inode, path }) => ({ inode, path: `/proc/1/root${path}` })),
+    ...hostMounts.map(({ inode, path }) => ({ inode, path: `/proc/1/root${path}` })),
     ...(await mountedNamespaces()),
   ];
-  const own = inodeAt('/proc/self/ns/net');
-  const reachable = all.filter(({ inode, path }) => inode !== own && inodeAt(path) === inode);
+  const ownInode = inodeAt('/proc/self/ns/net');
+  const reachable = all.filter(({ inode, path }) => inode !== ownInode && inodeAt(path) === inode);
   return [...new Map(reachable.map((each) => [each.inode, each])).values()];
 }
 
-function pathOf({ boot }: RunPlace, address: string): string {
+function sandboxRecordPath({ boot }: RunPlace, address: string): string {
   return `${boot}/sandboxes/${address}`;
 }
 
 /** Notes that one of these sandboxes may use the address. Throws if the run directory cannot be written. */
-export function noteSandboxes(
+export function recordSandboxes(
   place: RunPlace,
   address: string,
   sandboxes: readonly Sandbox[],
 ): void {
-  const noted = sandboxes.map((sandbox): Noted => {
+  const stored = sandboxes.map((sandbox): StoredSandbox => {
     const path = sandbox.path.replace(/^\/proc\/1\/root/, '');
-    const seen = machineNamespaces.directory(dirname(sandbox.path));
-    return { path, inode: sandbox.inode, directory: 'id' in seen ? seen.id : '' };
+    const directory = machineNamespaces.directory(dirname(sandbox.path));
+    return { path, inode: sandbox.inode, directory: 'id' in directory ? directory.id : '' };
   });
-  const path = pathOf(place, address);
+  const path = sandboxRecordPath(place, address);
   mkdirSync(dirname(path), { recursive: true, mode: 0o700 });
-  writeFileSync(`${path}.new`, JSON.stringify(noted));
+  writeFileSync(`${path}.new`, JSON.stringify(stored));
   renameSync(`${path}.new`, path);
 }
 
 /**
- * Selects the addresses whose sandbox may still exist, or whose file from `noteSandboxes` is unreadable. Removes the
+ * Selects the addresses whose sandbox may still exist, or whose file from `recordSandboxes` is unreadable. Removes the
  * files of the other addresses.
  */
-export async function inSandboxes(
+export async function addressesInSandboxes(
   place: RunPlace,
   addresses: readonly string[],
 ): Promise<ReadonlySet<string>> {
   const context: CheckContext = { namespaces: machineNamespaces, directories: new Map() };
-  const isUnnamed = await unnamedNamespaces();
-  const mayExist = ({ path, inode, directory }: Noted): boolean => {
+  const isUnnamed = await createUnnamedCheck();
+  const mayExist = ({ path, inode, directory }: StoredSandbox): boolean => {
     const kind =
       path && classifyNamespace(context, path, { inode, directory, isDoubtful: false }).kind;
     return kind === 'present' || kind === 'unknown' || isUnnamed(inode);
@@ -77,8 +77,9 @@ export async function inSandboxes(
   return new Set(
     addresses.filter((address) => {
       try {
-        if (JSON.parse(readFileSync(pathOf(place, address), 'utf8')).some(mayExist)) return true;
-        rmSync(pathOf(place, address));
+        if (JSON.parse(readFileSync(sandboxRecordPath(place, address), 'utf8')).some(mayExist))
+          return true;
+        rmSync(sandboxRecordPath(place, address));
         return false;
       } catch (error) {
         return (error as NodeJS.ErrnoException).code !== 'ENOENT';
@@ -91,7 +92,7 @@ export async function inSandboxes(
  * Returns a test for whether an inode is that of a namespace that lost its name, but that processes keep alive. An
  * inode that is mounted under another name belongs to a later namespace.
  */
-async function unnamedNamespaces(): Promise<(inode: string) => boolean> {
+async function createUnnamedCheck(): Promise<(inode: string) => boolean> {
   const used = await machineNamespaces.inUse();
   if ('problem' in used) return () => true;
   const named = new Set((await mountedNamespaces()).map(({ inode }) => inode));

@@ -10,7 +10,7 @@ export interface NamespaceObservation {
   /** Identifies the directory in which the namespace was mounted. */
   readonly directory: string;
   readonly inode: string;
-  /** True if the observed namespace may be that of a later container at the same path. `noteDoubt` sets it. */
+  /** True if the observed namespace may be that of a later container at the same path. `markDoubtful` sets it. */
   readonly isDoubtful: boolean;
 }
 
@@ -41,15 +41,15 @@ export function readObservation(
 }
 
 function readAll(files: Files, place: RunPlace): string {
-  const read = files.readText(pathOf(place), maxBytes);
+  const read = files.readText(observationsPath(place), maxBytes);
   return typeof read === 'string' ? '' : read.text;
 }
 
 function parseLine(line: string): readonly [string, NamespaceObservation] | undefined {
   const match = /^([0-9a-f]+) (\d+:\d+) (\d+)( \?)?$/.exec(line);
-  const [, claim = '', directory = '', inode = '', doubt] = match ?? [];
+  const [, claim = '', directory = '', inode = '', doubtFlag] = match ?? [];
   if (!isClaimId(claim)) return undefined;
-  return [claim, { directory, inode, isDoubtful: doubt !== undefined }];
+  return [claim, { directory, inode, isDoubtful: doubtFlag !== undefined }];
 }
 
 /** Stores the namespace observations in the run directory, unless `observations` equals `before`. */
@@ -66,9 +66,9 @@ export async function writeObservations(
   if (isSame) return;
   const lines: string[] = [];
   await eachInTurns(observations, ([claim, observation]) =>
-    lines.push(`${claim} ${textOf(observation)}\n`),
+    lines.push(`${claim} ${formatObservation(observation)}\n`),
   );
-  files.writeText(pathOf(place), lines.join(''));
+  files.writeText(observationsPath(place), lines.join(''));
 }
 
 function areSame(
@@ -78,10 +78,10 @@ function areSame(
   return directory === other?.directory && inode === other.inode && isDoubtful === other.isDoubtful;
 }
 
-function textOf({ directory, inode, isDoubtful }: NamespaceObservation): string {
+function formatObservation({ directory, inode, isDoubtful }: NamespaceObservation): string {
   return `${directory} ${inode}${isDoubtful ? ' ?' : ''}`;
 }
 
-function pathOf(place: RunPlace): string {
+function observationsPath(place: RunPlace): string {
   return `${place.boot}/seen`;
 }

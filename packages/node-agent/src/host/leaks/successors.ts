@@ -8,36 +8,40 @@ import type { NamedClaim } from './claimList.ts';
 import type { NamespaceObservation } from './sights.ts';
 
 /** The claims that share an interface name and a namespace inode, each with its container id. */
-export type Namesakes = ReadonlyMap<string, string>;
+export type SameInodeClaims = ReadonlyMap<string, string>;
 
-const none: Namesakes = new Map();
+const noClaims: SameInodeClaims = new Map();
 
 /**
  * Indexes the claims whose namespace is present. The returned function finds, in constant time, the claims with the
  * same interface name and namespace inode as a given claim.
  */
-export async function indexNamesakes(
+export async function indexByInode(
   present: readonly NamedClaim[],
-  inodeOf: (named: NamedClaim) => string,
-): Promise<(named: NamedClaim) => Namesakes> {
-  const keyOf = (named: NamedClaim): string => `${inodeOf(named)} ${named.attachment.ifname}`;
+  inodeOf: (entry: NamedClaim) => string,
+): Promise<(entry: NamedClaim) => SameInodeClaims> {
+  const keyOf = (entry: NamedClaim): string => `${inodeOf(entry)} ${entry.attachment.ifname}`;
   const index = new Map<string, Map<string, string>>();
-  await eachInTurns(present, (named) => {
+  await eachInTurns(present, (entry) => {
     // Skip this placeholder name: it stands for no real interface, and many attachments of one namespace may have it.
-    if (named.attachment.ifname === onlyInterface) return;
-    const key = keyOf(named);
-    index.set(key, (index.get(key) ?? new Map()).set(named.claim, named.attachment.containerId));
+    if (entry.attachment.ifname === onlyInterface) return;
+    const key = keyOf(entry);
+    index.set(key, (index.get(key) ?? new Map()).set(entry.claim, entry.attachment.containerId));
   });
-  return (named) => index.get(keyOf(named)) ?? none;
+  return (entry) => index.get(keyOf(entry)) ?? noClaims;
 }
 
 /**
  * True if, in both leak checks, another container had a claim with the interface name and namespace inode of `missingClaim`.
  * One check is not enough, because an ADD that is under way may yet fail on the existing interface.
  */
-export function isSucceeded(missingClaim: NamedClaim, first: Namesakes, now: Namesakes): boolean {
+export function hasSuccessor(
+  missingClaim: NamedClaim,
+  first: SameInodeClaims,
+  current: SameInodeClaims,
+): boolean {
   for (const [claim, container] of first)
-    if (container !== missingClaim.attachment.containerId && now.has(claim)) return true;
+    if (container !== missingClaim.attachment.containerId && current.has(claim)) return true;
   return false;
 }
 
@@ -48,30 +52,35 @@ export function isSucceeded(missingClaim: NamedClaim, first: Namesakes, now: Nam
  * This finds namespaces that were replaced before they were ever observed. Example: a container starts in `web` and is
  * killed without a DEL, directly followed by `ip netns del web; ip netns add web`.
  */
-export async function outlivedOf(claims: readonly NamedClaim[]): Promise<ReadonlySet<NamedClaim>> {
+export async function findSuperseded(
+  claims: readonly NamedClaim[],
+): Promise<ReadonlySet<NamedClaim>> {
   const latest = new Map<string, NamedClaim>();
   const earlier: NamedClaim[] = [];
-  await eachInTurns(claims, (named) => {
-    if (named.attachment.ifname === onlyInterface) return;
-    const key = keyOf(named);
+  await eachInTurns(claims, (entry) => {
+    if (entry.attachment.ifname === onlyInterface) return;
+    const key = keyOf(entry);
     const other = latest.get(key);
-    const isLater = other === undefined || other.madeMs < named.madeMs;
-    if (isLater) latest.set(key, named);
-    if (other !== undefined) earlier.push(isLater ? other : named);
+    const isLater = other === undefined || other.createdAtMs < entry.createdAtMs;
+    if (isLater) latest.set(key, entry);
+    if (other !== undefined) earlier.push(isLater ? other : entry);
   });
-  const outlived = new Set<NamedClaim>();
-  await eachInTurns(earlier, (named) => {
-    if (isFollowed(named, latest.get(keyOf(named)))) outlived.add(named);
+  const superseded = new Set<NamedClaim>();
+  await eachInTurns(earlier, (entry) => {
+    if (isSuperseded(entry, latest.get(keyOf(entry)))) superseded.add(entry);
   });
-  return outlived;
+  return superseded;
 }
 
 function keyOf({ netns, attachment }: NamedClaim): string {
   return `${attachment.ifname} ${netns}`;
 }
 
-function isFollowed({ attachment, madeMs }: NamedClaim, latest: NamedClaim | undefined): boolean {
-  if (latest === undefined || latest.madeMs <= madeMs) return false;
+function isSuperseded(
+  { attachment, createdAtMs }: NamedClaim,
+  latest: NamedClaim | undefined,
+): boolean {
+  if (latest === undefined || latest.createdAtMs <= createdAtMs) return false;
   return latest.attachment.containerId !== attachment.containerId;
 }
 
@@ -79,7 +88,7 @@ function isFollowed({ attachment, madeMs }: NamedClaim, latest: NamedClaim | und
  * Marks the observation of a claim's namespace as doubtful if a later container has the same path and interface name,
  * because it may show that container's namespace. An earlier observation stays certain.
  */
-export function noteDoubt(
+export function markDoubtful(
   { claim }: NamedClaim,
   observations: Map<string, NamespaceObservation>,
   before: ReadonlyMap<string, NamespaceObservation>,

@@ -37,14 +37,14 @@ export class TestMachine {
   /** Inodes that processes are in. */
   readonly used: Set<string> = new Set();
   /** The addresses that are configured in containers. */
-  readonly set: Set<string> = new Set();
+  readonly liveAddresses: Set<string> = new Set();
   /** The id of each directory of namespaces, by path. `/run/netns` exists from the start. */
   readonly directories: Map<string, string> = new Map([['/run/netns', '0:1']]);
   /** Why a directory, or /proc, cannot be read. */
-  blind: string | undefined;
-  blindProc: string | undefined;
+  directoryError: string | undefined;
+  procError: string | undefined;
   /** Why the addresses of some container cannot be read. */
-  blindAddresses: string | undefined;
+  addressError: string | undefined;
   /** True: an ADD sees which namespace it is for, as the plugin does. */
   isSeenByAdd = false;
   /** Called before the leak collector's final check of a namespace's path. */
@@ -62,7 +62,7 @@ export class TestMachine {
   readonly namespaces: Namespaces = {
     directory: (path) => {
       const id = this.directories.get(path);
-      if (this.blind !== undefined) return { problem: this.blind };
+      if (this.directoryError !== undefined) return { problem: this.directoryError };
       if (id === undefined) return { problem: `${path} cannot be read (ENOENT)` };
       const names = [...this.names.keys()].filter((name) => name.startsWith(`${path}/`));
       return { id, names: new Set(names.map((name) => name.slice(path.length + 1))) };
@@ -70,21 +70,21 @@ export class TestMachine {
     inodeAt: (path) => this.names.get(path) || undefined,
     isAbsent: (path) => {
       this.beforeFinalCheck();
-      return this.blind === undefined && !this.names.has(path);
+      return this.directoryError === undefined && !this.names.has(path);
     },
     inUse: async () =>
-      this.blindProc === undefined
+      this.procError === undefined
         ? new Set([...this.used, ...this.names.values()])
-        : { problem: this.blindProc },
+        : { problem: this.procError },
   };
 
   /** Creates a new leak collector, as a restart of the agent does. */
   collector(files: Files = this.files): LeakCollector {
     const { place, namespaces } = this;
     const addresses = async () =>
-      this.blindAddresses === undefined
-        ? ok(new Map([...this.set].map((text) => [text, ''])))
-        : refuse('blind', this.blindAddresses);
+      this.addressError === undefined
+        ? ok(new Map([...this.liveAddresses].map((text) => [text, ''])))
+        : refuse('blind', this.addressError);
     const claims = createClaimList(files, place);
     return createCollector({
       files,
@@ -130,7 +130,7 @@ export class TestMachine {
   addFor(attachment: Attachment, netns: string): string {
     const held = attach(
       {
-        files: this.isSeenByAdd ? this.#seeing() : this.files,
+        files: this.isSeenByAdd ? this.#filesWithInodes() : this.files,
         place: this.place,
         attachment,
         netns,
@@ -145,15 +145,15 @@ export class TestMachine {
   }
 
   /** Wraps the fake file system so that `lstat` reports the device and inode of namespaces and their directories. */
-  #seeing(): Files {
+  #filesWithInodes(): Files {
     const { files, names, directories } = this;
-    const about = { nlink: 1, mtimeMs: 0, mode: 0o444, uid: 0 };
+    const baseStat = { nlink: 1, mtimeMs: 0, mode: 0o444, uid: 0 };
     const lstat: Files['lstat'] = (path) => {
       const [inode, directory] = [names.get(path), directories.get(path)];
-      if (inode) return { ...about, kind: 'file', id: `4:${inode}` };
+      if (inode) return { ...baseStat, kind: 'file', id: `4:${inode}` };
       return directory === undefined
         ? files.lstat(path)
-        : { ...about, kind: 'directory', id: directory };
+        : { ...baseStat, kind: 'directory', id: directory };
     };
     return Object.assign(Object.create(files), { lstat });
   }
@@ -168,7 +168,7 @@ export class TestMachine {
     return entries.filter(({ claim }) => claim !== '').map(({ address }) => formatAddress(address));
   }
 
-  pass(ms: number): void {
+  advanceClock(ms: number): void {
     this.nowMs += ms;
   }
 }

@@ -6,13 +6,13 @@ import { familyOf } from '../../support/addresses.ts';
 import { textOrEmpty } from '../../support/files.ts';
 
 /** The sysctl that enables forwarding, by address family. */
-export const forwardingSwitches = {
+export const forwardingSysctls = {
   4: 'net.ipv4.ip_forward',
   6: 'net.ipv6.conf.all.forwarding',
 } as const;
 
 /** The value of a sysctl; empty if it cannot be read. */
-export function readSwitch(name: string, read: (path: string) => string = textOrEmpty): string {
+export function readSysctl(name: string, read: (path: string) => string = textOrEmpty): string {
   return read(`/proc/sys/${name.replaceAll('.', '/')}`).trim();
 }
 
@@ -23,7 +23,7 @@ export function forwardingProblems(
 ): readonly Diagnostic[] {
   const families = new Set(pools.map(({ prefix }) => familyOf(prefix)));
   return [...families].sort().flatMap((family) => {
-    const setting = forwardingSwitches[family];
-    return readSwitch(setting, read) === '0' ? [waiting('forwarding', 'off', { setting })] : [];
+    const setting = forwardingSysctls[family];
+    return readSysctl(setting, read) === '0' ? [waiting('forwarding', 'off', { setting })] : [];
   });
 }

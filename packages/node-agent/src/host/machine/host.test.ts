@@ -1,43 +1,43 @@
 import { isIP } from 'node:net';
 import type { NetworkInterfaceInfo } from 'node:os';
 import { describe, expect, it } from 'vitest';
-import { dialable, hostAddresses, maxAnnouncedAddresses } from './host.ts';
+import { dialableAddresses, hostAddresses, maxAnnouncedAddresses } from './host.ts';
 import type { Interfaces } from './interfaces.ts';
 
 describe('the dial addresses of a node', () => {
   const hosts = ['192.0.2.1', '192.0.2.2', '2001:db8::1'];
 
   it('expand a wildcard listening address to each host address of its family', () => {
-    expect(dialable(['/ip4/0.0.0.0/tcp/4710'], hosts)).toEqual([
+    expect(dialableAddresses(['/ip4/0.0.0.0/tcp/4710'], hosts)).toEqual([
       '/ip4/192.0.2.1/tcp/4710',
       '/ip4/192.0.2.2/tcp/4710',
     ]);
-    expect(dialable(['/ip6/::/tcp/4711'], hosts)).toEqual(['/ip6/2001:db8::1/tcp/4711']);
+    expect(dialableAddresses(['/ip6/::/tcp/4711'], hosts)).toEqual(['/ip6/2001:db8::1/tcp/4711']);
   });
 
   it('keep an explicit listening address unchanged, even on loopback', () => {
     const given = ['/ip4/127.0.0.1/tcp/4710', '/ip6/::1/tcp/4710', '/dns4/a.example/tcp/4710'];
-    expect(dialable(given, hosts)).toEqual(given);
+    expect(dialableAddresses(given, hosts)).toEqual(given);
   });
 
   it('have the port that the kernel chose for port 0', () => {
     const listening = ['/ip6/::1/tcp/7/p2p/K', '/ip4/127.0.0.1/tcp/40123/p2p/K'];
-    expect(dialable(['/ip4/0.0.0.0/tcp/0'], ['192.0.2.1'], listening)).toEqual([
+    expect(dialableAddresses(['/ip4/0.0.0.0/tcp/0'], ['192.0.2.1'], listening)).toEqual([
       '/ip4/192.0.2.1/tcp/40123',
     ]);
   });
 
   it('are empty if the host has no address of the listening family', () => {
-    expect(dialable(['/ip6/::/tcp/4710'], ['192.0.2.1'])).toEqual([]);
+    expect(dialableAddresses(['/ip6/::/tcp/4710'], ['192.0.2.1'])).toEqual([]);
   });
 });
 
 /** A host whose uplink is eth0; eth1 has hardware, docker0 belongs to containers. */
 const interfaces: Interfaces = {
   isUplink: (name) => name === 'eth0',
-  isContainers: (name) => name.startsWith('docker'),
+  isForContainers: (name) => name.startsWith('docker'),
   hasHardware: (name) => name === 'eth0' || name === 'eth1',
-  isPassing: (address) => address.endsWith(':dead'),
+  isTransient: (address) => address.endsWith(':dead'),
 };
 const pools = ['10.244.0.0/20', '192.168.7.0/24'].map(
   (prefix) => ({ name: 'p', prefix, blockLength: 26, subnet: 'pool' }) as const,

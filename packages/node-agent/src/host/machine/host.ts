@@ -34,30 +34,34 @@ const tunnelName = /^hedgerow[0-9a-f]{6}$/;
 export function hostAddresses(
   pools: readonly Pool[] = [],
   interfaces: Interfaces = readInterfaces(),
-  found: NodeJS.Dict<readonly NetworkInterfaceInfo[]> = networkInterfaces(),
+  byInterface: NodeJS.Dict<readonly NetworkInterfaceInfo[]> = networkInterfaces(),
 ): readonly string[] {
-  const books = pools.map(bookPool);
-  const usable = Object.entries(found).flatMap(([name, addresses = []]) => {
+  const selectionPools = pools.map(bookPool);
+  const usable = Object.entries(byInterface).flatMap(([name, addresses = []]) => {
     const isUplink = interfaces.isUplink(name);
-    const outside = addresses.filter(({ address, internal }) => !internal && !isLinkLocal(address));
+    const external = addresses.filter(
+      ({ address, internal }) => !internal && !isLinkLocal(address),
+    );
     if (tunnelName.test(name)) return [];
-    if (outside.length === 0 || (!isUplink && interfaces.isContainers(name))) return [];
-    return outside.map(({ address }) => {
+    if (external.length === 0 || (!isUplink && interfaces.isForContainers(name))) return [];
+    return external.map(({ address }) => {
       const parsed = must(parseAddress(address.replace(/%.*$/, '')));
       const text = formatAddress(parsed);
-      const pool = books.find(({ prefix }) => contains(prefix, parsed));
-      const hasOthers =
-        outside.filter((each) => each.address.includes(':') === text.includes(':')).length > 1;
-      const leadsOut = isUplink || interfaces.hasHardware(name);
+      const pool = selectionPools.find(({ prefix }) => contains(prefix, parsed));
+      const hasOthersInFamily =
+        external.filter((each) => each.address.includes(':') === text.includes(':')).length > 1;
+      const isExternalLink = isUplink || interfaces.hasHardware(name);
       const isDoubtful =
-        pool !== undefined && (!leadsOut || (hasOthers && isGateway(pool, parsed)));
-      const rank = (interfaces.isPassing(text) ? 2 : 0) + (isUplink ? 0 : 1);
+        pool !== undefined && (!isExternalLink || (hasOthersInFamily && isGateway(pool, parsed)));
+      const rank = (interfaces.isTransient(text) ? 2 : 0) + (isUplink ? 0 : 1);
       return { text, family: parsed.family, rank, isDoubtful };
     });
   });
-  const sure = new Set(usable.filter(({ isDoubtful }) => !isDoubtful).map(({ family }) => family));
+  const certainFamilies = new Set(
+    usable.filter(({ isDoubtful }) => !isDoubtful).map(({ family }) => family),
+  );
   const announced = usable
-    .filter((each) => !each.isDoubtful || !sure.has(each.family))
+    .filter((each) => !each.isDoubtful || !certainFamilies.has(each.family))
     .toSorted((a, b) => a.rank - b.rank);
   return [...new Set(announced.map(({ text }) => text))].slice(0, maxAnnouncedAddresses);
 }
@@ -75,7 +79,7 @@ function isLinkLocal(address: string): boolean {
  * Expands each wildcard listen address to the host's addresses, and keeps the others. Port 0 is replaced with the bound
  * port from `listening`.
  */
-export function dialable(
+export function dialableAddresses(
   listen: readonly string[],
   hosts: readonly string[],
   listening: readonly string[] = [],

@@ -38,9 +38,9 @@ describe('the interfaces of a host', () => {
     put('sys/class/net/br0/bridge/bridge_id');
     put('sys/class/net/br0/brif/veth12/state');
     put('sys/class/net/br0/brif/enp1s0/state');
-    const { isContainers } = readInterfaces(root);
+    const { isForContainers } = readInterfaces(root);
     const names = ['docker0', 'cni0', 'br-web', 'br0', 'br-0123456789ab', 'veth1', 'eth0', 'wg0'];
-    const ours = names.filter((name) => !isContainers(name));
+    const ours = names.filter((name) => !isForContainers(name));
     expect(ours).toEqual(['br0', 'eth0', 'wg0']);
   });
 
@@ -61,8 +61,8 @@ describe('the interfaces of a host', () => {
         '20010db8000000000000000000000002 02 40 00 20 eth0\n' +
         '20010db800000000000000000000abcd 02 40 00 01 eth0\n',
     );
-    const { isPassing } = readInterfaces(root);
+    const { isTransient } = readInterfaces(root);
     const addresses = ['2001:db8::1', '2001:db8::2', '2001:db8::abcd', '192.0.2.1'];
-    expect(addresses.map(isPassing)).toEqual([false, true, true, false]);
+    expect(addresses.map(isTransient)).toEqual([false, true, true, false]);
   });
 });

@@ -10,11 +10,11 @@ export interface Interfaces {
   /** True if the interface has a default route. */
   isUplink(name: string): boolean;
   /** True if a container runtime, CNI plugin or hypervisor made the interface. Other hosts cannot use its addresses. */
-  isContainers(name: string): boolean;
+  isForContainers(name: string): boolean;
   /** True if the interface is a physical device or is built on one, so that it leads to a real network. */
   hasHardware(name: string): boolean;
   /** True for an IPv6 address that will not last, because it is deprecated, temporary or a duplicate. */
-  isPassing(address: string): boolean;
+  isTransient(address: string): boolean;
 }
 
 /** Interface names that container and VM software uses, and that never name a link between hosts. */
@@ -24,31 +24,31 @@ const containerNames =
 const guestPorts = /^(veth|vnet|tap|lxc|cali|fwpr|vxlan|dummy)/;
 
 /** Flags of an address in /proc/net/if_inet6: temporary, duplicate, deprecated. */
-const passingFlags = 0x01 | 0x08 | 0x20;
+const transientFlags = 0x01 | 0x08 | 0x20;
 /** The route flag RTF_REJECT. A default route with this flag leads nowhere. */
-const rejects = 0x0200;
+const rejectFlag = 0x0200;
 /** The most bytes to read of a table in /proc. Default routes come first, and there may be many other routes. */
-const maxRead = 64 * 1024;
+const maxReadBytes = 64 * 1024;
 
 /** Reads /proc and /sys below `root`. If they are unreadable, interfaces are classified by name alone. */
 export function readInterfaces(root = '/'): Interfaces {
   const proc = join(root, 'proc/net');
   const uplinks = new Set([
-    ...uplinksOf(rowsOf(join(proc, 'route')), { dest: 1, mask: 7, flags: 3, name: 0 }),
-    ...uplinksOf(rowsOf(join(proc, 'ipv6_route')), { dest: 0, mask: 1, flags: 8, name: 9 }),
+    ...uplinksOf(readTable(join(proc, 'route')), { dest: 1, mask: 7, flags: 3, name: 0 }),
+    ...uplinksOf(readTable(join(proc, 'ipv6_route')), { dest: 0, mask: 1, flags: 8, name: 9 }),
   ]);
-  const passing = new Set(
-    rowsOf(join(proc, 'if_inet6')).flatMap(([address = '', , , , flags = '']) =>
-      (Number.parseInt(flags, 16) & passingFlags) === 0 ? [] : [BigInt(`0x${address}`)],
+  const transient = new Set(
+    readTable(join(proc, 'if_inet6')).flatMap(([address = '', , , , flags = '']) =>
+      (Number.parseInt(flags, 16) & transientFlags) === 0 ? [] : [BigInt(`0x${address}`)],
     ),
   );
   const folderOf = (name: string): string => join(root, 'sys/class/net', name);
   return {
     isUplink: (name) => uplinks.has(name),
-    isContainers: (name) => containerNames.test(name) || isGuestBridge(folderOf(name)),
+    isForContainers: (name) => containerNames.test(name) || isGuestBridge(folderOf(name)),
     hasHardware: (name) => hasHardware(folderOf(name)),
-    isPassing: (address) =>
-      validAddresses([address]).some(({ family, value }) => family === 6 && passing.has(value)),
+    isTransient: (address) =>
+      validAddresses([address]).some(({ family, value }) => family === 6 && transient.has(value)),
   };
 }
 
@@ -62,16 +62,16 @@ export function outerInterfaces(
     .filter((name) => isUplink(name) || (!containerNames.test(name) && hasHardware(name)));
 }
 
-/** The interfaces that have a default route in a routing table of /proc. `at` gives the table's column numbers. */
+/** The interfaces that have a default route in a routing table of /proc. `columns` gives the table's column numbers. */
 function uplinksOf(
   rows: readonly (readonly string[])[],
-  at: Readonly<Record<'dest' | 'mask' | 'flags' | 'name', number>>,
+  columns: Readonly<Record<'dest' | 'mask' | 'flags' | 'name', number>>,
 ): readonly string[] {
   return rows.flatMap((row) => {
-    const isDefault = /^0+$/.test(row[at.dest] ?? '') && /^0+$/.test(row[at.mask] ?? '');
-    const leads = (Number.parseInt(row[at.flags] ?? '', 16) & rejects) === 0;
-    const name = row[at.name];
-    return isDefault && leads && name !== undefined && name !== 'lo' ? [name] : [];
+    const isDefault = /^0+$/.test(row[columns.dest] ?? '') && /^0+$/.test(row[columns.mask] ?? '');
+    const isUsable = (Number.parseInt(row[columns.flags] ?? '', 16) & rejectFlag) === 0;
+    const name = row[columns.name];
+    return isDefault && isUsable && name !== undefined && name !== 'lo' ? [name] : [];
   });
 }
 
@@ -85,24 +85,24 @@ function isGuestBridge(folder: string): boolean {
 function hasHardware(folder: string, depth = 0): boolean {
   if (existsSync(join(folder, 'device'))) return true;
   if (depth > 4) return false;
-  const lower = namesIn(folder).filter((name) => name.startsWith('lower_'));
-  return lower.some((name) => hasHardware(join(folder, name), depth + 1));
+  const lowerDevices = namesIn(folder).filter((name) => name.startsWith('lower_'));
+  return lowerDevices.some((name) => hasHardware(join(folder, name), depth + 1));
 }
 
-function rowsOf(path: string): readonly (readonly string[])[] {
-  return startOf(path)
+function readTable(path: string): readonly (readonly string[])[] {
+  return readFileHead(path)
     .split('\n')
     .map((line) => line.trim().split(/\s+/));
 }
 
-function startOf(path: string): string {
-  const buffer = Buffer.alloc(maxRead);
+function readFileHead(path: string): string {
+  const buffer = Buffer.alloc(maxReadBytes);
   let length = 0;
   try {
     const file = openSync(path, 'r');
     try {
-      for (let read = 1; read > 0 && length < maxRead; length += read) {
-        read = readSync(file, buffer, length, maxRead - length, null);
+      for (let read = 1; read > 0 && length < maxReadBytes; length += read) {
+        read = readSync(file, buffer, length, maxReadBytes - length, null);
       }
     } finally {
       closeSync(file);

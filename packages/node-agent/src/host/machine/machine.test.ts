@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { readMachine } from './machine.ts';
+import { readMachineIds } from './machine.ts';
 
 let root = '';
 beforeEach(() => {
@@ -21,27 +21,27 @@ const hardware = 'sys/class/dmi/id/product_uuid';
 
 describe('the ids of a machine', () => {
   it('are empty if no file provides them', () => {
-    expect(readMachine(root)).toEqual({});
+    expect(readMachineIds(root)).toEqual({});
   });
 
   it('come from /etc/machine-id in preference to the hardware UUID', () => {
     put(hardware, `${uuid}\n`);
-    expect(readMachine(root)).toEqual({ machine: uuid.toLowerCase() });
+    expect(readMachineIds(root)).toEqual({ machine: uuid.toLowerCase() });
     put('etc/machine-id', `${id}\n`);
-    expect(readMachine(root)).toEqual({ machine: id });
+    expect(readMachineIds(root)).toEqual({ machine: id });
   });
 
   it.each(['', 'uninitialized\n', `${'0'.repeat(32)}\n`])('are not taken from "%s"', (text) => {
     put('etc/machine-id', text);
-    expect(readMachine(root)).toEqual({});
+    expect(readMachineIds(root)).toEqual({});
     put(hardware, 'FFFFFFFF-FFFF-FFFF-FFFF-FFFFFFFFFFFF\n');
-    expect(readMachine(root)).toEqual({});
+    expect(readMachineIds(root)).toEqual({});
   });
 
   it('include the VM generation id if the kernel exposes it', () => {
     put('sys/bus/acpi/devices/VMGENCTR:00/hid', 'VMGENCTR\n');
-    expect(readMachine(root)).toEqual({});
+    expect(readMachineIds(root)).toEqual({});
     put('sys/bus/acpi/devices/VMGENCTR:00/vm_gen_counter/generation_id', `${uuid}\n`);
-    expect(readMachine(root)).toEqual({ generation: uuid.toLowerCase() });
+    expect(readMachineIds(root)).toEqual({ generation: uuid.toLowerCase() });
   });
 });

@@ -12,9 +12,9 @@ const deviceFolders = ['sys/bus/acpi/devices', 'sys/bus/platform/devices'];
 const generationFiles = ['vm_gen_counter/generation_id', 'generation_id'];
 
 /** Reads the ids that identify this machine from the file system at `root`. */
-export function readMachine(root = '/'): MachineIds {
-  const machine = firstOf(machineFiles.map((path) => join(root, path)));
-  const generation = firstOf(generationPaths(root));
+export function readMachineIds(root = '/'): MachineIds {
+  const machine = firstValidId(machineFiles.map((path) => join(root, path)));
+  const generation = firstValidId(generationPaths(root));
   return {
     ...(machine === undefined ? {} : { machine }),
     ...(generation === undefined ? {} : { generation }),
@@ -32,7 +32,7 @@ function generationPaths(root: string): readonly string[] {
  * Returns the first valid machine id in these files. A valid id has only dashes and hex digits, and its digits are not
  * all the same.
  */
-function firstOf(paths: readonly string[]): string | undefined {
+function firstValidId(paths: readonly string[]): string | undefined {
   for (const path of paths) {
     const text = textOrEmpty(path).trim().toLowerCase();
     // Skip placeholders: an image that has not booted says "uninitialized", and broken firmware 0000... or ffff...

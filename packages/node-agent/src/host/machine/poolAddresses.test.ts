@@ -2,7 +2,7 @@ import { must } from '@hedgerow/core';
 import { type Cidr, formatPrefix, parseAddress } from '@hedgerow/core/address';
 import { type Pool, parsePoolSpec } from '@hedgerow/core/pool';
 import { expect, test } from 'vitest';
-import { announcedInPool, ownInPools } from './poolAddresses.ts';
+import { announcedInPool, ownPoolAddresses } from './poolAddresses.ts';
 
 const address = (text: string) => must(parseAddress(text));
 
@@ -17,7 +17,7 @@ function keptFor(pool: Pool, inPools: readonly Cidr[]): readonly Cidr[] {
 test('a host announces its addresses inside pools as prefixes, and other nodes withhold them', () => {
   const many = Array.from({ length: 24 }, (_, at) => address(`192.0.2.${30 + at}`));
   const addresses = [address('203.0.113.7'), address('192.0.2.254'), ...many];
-  const told = ownInPools([lan], { ...alone, addresses });
+  const told = ownPoolAddresses([lan], { ...alone, addresses });
   expect(told).toEqual(['192.0.2.30/31', '192.0.2.32/28', '192.0.2.48/30', '192.0.2.52/31']);
   expect(keptFor(lan, told)).toEqual(told);
 });

@@ -20,7 +20,7 @@ import { single, validAddresses } from '../../support/addresses.ts';
 export type HostsOfMembers = ReadonlyMap<MemberId, Pick<MemberBody, 'nodeAddresses' | 'inPools'>>;
 
 /** Returns this host's addresses that a pool could allocate. The node announces them so that members withhold them. */
-export function ownInPools(
+export function ownPoolAddresses(
   pools: readonly Pool[],
   { addresses }: { readonly addresses: readonly Address[] },
 ): readonly Cidr[] {
@@ -37,10 +37,10 @@ export function announcedInPool(
   pool: Pick<Pool, 'prefix'>,
   { nodeAddresses, inPools = [] }: Pick<MemberBody, 'nodeAddresses' | 'inPools'>,
 ): readonly Prefix[] {
-  const whole = prefixOf(pool.prefix);
+  const poolPrefix = prefixOf(pool.prefix);
   const announced = [...validAddresses(nodeAddresses).map(single), ...inPools.map(prefixOf)];
-  const inside = announced.filter((each) => covers(whole, each));
-  return inside.length === 0 ? [] : noMoreThan(mergePrefixes(inside), sizeNumber(whole) / 2);
+  const inside = announced.filter((each) => covers(poolPrefix, each));
+  return inside.length === 0 ? [] : noMoreThan(mergePrefixes(inside), sizeNumber(poolPrefix) / 2);
 }
 
 /** True if the pool's settings allow allocating this address to a container. */
@@ -58,7 +58,7 @@ export function whyNotAllocatable(
   pool: Pool,
   address: Address,
 ): ReservedReason | 'outside' | undefined {
-  const book = bookPool(pool);
-  if (!contains(book.prefix, address)) return 'outside';
-  return reservedReason(book, blockOf(book, address), address);
+  const selectionPool = bookPool(pool);
+  if (!contains(selectionPool.prefix, address)) return 'outside';
+  return reservedReason(selectionPool, blockOf(selectionPool, address), address);
 }

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { defaultListen } from '../../transport/index.ts';
-import { nodeName, tokenDialOf } from './told.ts';
+import { nodeName, tokenDialAddresses } from './told.ts';
 
 // An announcement that other members would reject stops the agent that makes it.
 test.each([
@@ -17,5 +17,5 @@ test.each([
 
 test('a token of an IPv6-only host has its IPv6 address by default', () => {
   const reached = { advertise: [], listen: defaultListen };
-  expect(tokenDialOf(reached, [], ['2001:db8::1'])).toEqual(['/ip6/2001:db8::1/tcp/4710']);
+  expect(tokenDialAddresses(reached, [], ['2001:db8::1'])).toEqual(['/ip6/2001:db8::1/tcp/4710']);
 });

@@ -23,7 +23,7 @@ export function desiredState(inputs: KernelInputs): KernelState {
   const { network, options, pools, script } = inputs;
   const { preserveSource } = options;
   const forwarding = desiredForwarding(options.forwarding, script, pools);
-  const clamped = forwarding.forwarded.length > 0 ? pools : [];
+  const mssClampedPools = forwarding.forwarded.length > 0 ? pools : [];
   const hasIpv6 = pools.some(({ prefix }) => familyOf(prefix) === 6);
   const state: KernelState = {
     network,
@@ -31,7 +31,7 @@ export function desiredState(inputs: KernelInputs): KernelState {
     ...routeModeOf(options).desired(inputs),
     ...forwarding,
     bridges: containerBridges(inputs),
-    ...(forwarding.firewall && { clamp: segmentClamp(clamped) }),
+    ...(forwarding.firewall && { clamp: segmentClamp(mssClampedPools) }),
     tables: [
       ...(preserveSource === undefined ? [] : sourceTables(network, pools, preserveSource)),
       ...(forwarding.firewall && hasIpv6
@@ -39,9 +39,9 @@ export function desiredState(inputs: KernelInputs): KernelState {
         : []),
     ],
   };
-  const guarded = withTransitRules(withStandInRules(state, inputs), inputs);
-  const isolated = withIsolation(withRulesBetweenPools(guarded, inputs), inputs);
-  return withEncryption(withDns(isolated, inputs), inputs);
+  const stateWithTransit = withTransitRules(withStandInRules(state, inputs), inputs);
+  const isolatedState = withIsolation(withRulesBetweenPools(stateWithTransit, inputs), inputs);
+  return withEncryption(withDns(isolatedState, inputs), inputs);
 }
 
 /**

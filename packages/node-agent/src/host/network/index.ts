@@ -4,13 +4,13 @@ export { dnsPort, dnsRules, unloadableRule } from './firewall/dnsRules.ts';
 export { OwnForwarding } from './firewall/ownForwarding.ts';
 export { awaitingDocker } from './firewall/sysctls.ts';
 export { type ScriptState, scriptFile, scriptState } from './firewall/upScript.ts';
-export { type KernelAccess, thisKernel } from './kernel/access.ts';
+export { type KernelAccess, realKernel } from './kernel/access.ts';
 export { nftArguments } from './kernel/nftables.ts';
 export type { RouteProblem } from './kernel/repair.ts';
 export { runIp } from './kernel/runIp.ts';
 export { tableWith } from './kernel/sections.ts';
 export { KernelLoop } from './loop.ts';
-export { modeOfUp, routeModeOf } from './modes/all.ts';
+export { defaultUpMode, routeModeOf } from './modes/all.ts';
 export { kernelDifferences, publishedState, publishState } from './published.ts';
 export {
   applyState,
@@ -24,11 +24,15 @@ export {
 } from './reconcile.ts';
 export { isBlockBridge } from './routes/blockBridge.ts';
 export { bridgeName, withDriverBridges } from './routes/bridges.ts';
-export { isPodBridge, onlyRouted, routeProblems } from './routes/desired.ts';
-export { type Route, tableOf } from './routes/kernel.ts';
-export { type Neighbourhood, neighbourhood, withNewest } from './routes/neighbourhood.ts';
+export { filterRoutable, isPodBridge, routeProblems } from './routes/desired.ts';
+export { poolRouteTable, type Route } from './routes/kernel.ts';
 export {
-  areSame,
+  type LocalNetwork,
+  readLocalNetwork,
+  withCurrentAddresses,
+} from './routes/neighbourhood.ts';
+export {
+  areSameNetworks,
   defaultHops,
   type HostNetwork,
   hostBridges,
@@ -37,8 +41,8 @@ export {
 } from './routes/networks.ts';
 export { createNextHops } from './routes/nextHop.ts';
 export { matchesOwnership, overlapWarnings } from './routes/overlaps.ts';
-export { createPresence } from './routes/presence.ts';
+export { createPresenceSockets } from './routes/presence.ts';
 export { orphanedRouteWarnings } from './routes/strays.ts';
 export { isTakeover } from './routes/takeover.ts';
 export type { KernelInputs, KernelState } from './state.ts';
-export { throughTunnel, tunnelDevice } from './tunnel/device.ts';
+export { tunnelDevice, tunnelRouteBuilder } from './tunnel/device.ts';

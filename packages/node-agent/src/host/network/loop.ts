@@ -4,7 +4,7 @@
  */
 import type { KernelAccess } from './kernel/access.ts';
 import type { ChangeScope } from './kernel/kernelEvents.ts';
-import { applyState, type Outcome, type Part, type PartName, partsIn } from './reconcile.ts';
+import { applyState, type Outcome, type Part, type PartName, partsInScope } from './reconcile.ts';
 import type { KernelState } from './state.ts';
 
 interface LoopOptions {
@@ -39,7 +39,7 @@ export class KernelLoop {
   /** For each part of the kernel state: when it last matched the desired state, and with which inputs. */
   readonly #verified = new Map<PartName, { readonly inputs: string; readonly atMs: number }>();
   /** The parts of the kernel state that events may have changed, and that no round has read since. */
-  readonly #touched = new Set<PartName>();
+  readonly #dirtyParts = new Set<PartName>();
   #waiters: (() => void)[] = [];
   #running: Promise<void> | undefined;
   #timer: NodeJS.Timeout | undefined;
@@ -78,13 +78,13 @@ export class KernelLoop {
   }
 
   #onEvent(scope: ChangeScope | undefined): void {
-    for (const name of partsIn(scope)) this.#touched.add(name);
+    for (const name of partsInScope(scope)) this.#dirtyParts.add(name);
     const delayMs = Math.max(eventDelayMs, this.#lastEventMs + eventGapMs - performance.now());
     this.#eventTimer ??= setTimeout(() => {
       this.#eventTimer = undefined;
       this.#lastEventMs = performance.now();
-      for (const name of this.#touched) this.#verified.delete(name);
-      this.#touched.clear();
+      for (const name of this.#dirtyParts) this.#verified.delete(name);
+      this.#dirtyParts.clear();
       this.#schedule(0);
     }, delayMs).unref();
   }
@@ -99,7 +99,7 @@ export class KernelLoop {
   }
 
   #start(): void {
-    const served = this.#waiters.splice(0);
+    const waiters = this.#waiters.splice(0);
     this.#dueMs = Infinity;
     this.#running = this.#round()
       .catch(this.#options.onError)
@@ -107,7 +107,7 @@ export class KernelLoop {
         this.#running = undefined;
         this.#dueMs = Math.max(this.#dueMs, performance.now() + updateDelayMs);
         this.#schedule(this.#options.periodMs);
-        for (const done of served) done();
+        for (const done of waiters) done();
       });
   }
 

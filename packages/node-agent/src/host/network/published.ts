@@ -11,12 +11,12 @@ import { type Difference, differencesFrom, type Failures } from './reconcile.ts'
 import type { KernelState } from './state.ts';
 
 /** The desired kernel state as the run directory stores it, with what the agent could not write to the kernel. */
-interface Published {
+interface PublishedState {
   readonly state: KernelState;
   readonly failures: Failures;
 }
 
-function pathIn(runDir: string): string {
+function stateFilePath(runDir: string): string {
   return join(runDir, 'kernel.json');
 }
 
@@ -28,8 +28,8 @@ function writerId(): string {
  * Writes the desired kernel state to the run directory or, given undefined, removes it. Never throws, because the agent
  * reports an unwritable run directory elsewhere.
  */
-export function publishState(runDir: string, published: Published | undefined): void {
-  const path = pathIn(runDir);
+export function publishState(runDir: string, published: PublishedState | undefined): void {
+  const path = stateFilePath(runDir);
   try {
     const text = published && JSON.stringify({ writer: writerId(), ...published });
     if (text === undefined) rmSync(path, { force: true });
@@ -45,9 +45,9 @@ export function publishState(runDir: string, published: Published | undefined): 
 /**
  * Reads the agent's desired kernel state from the run directory. Undefined if there is none that this process can use.
  */
-export function publishedState(runDir: string): Published | undefined {
+export function publishedState(runDir: string): PublishedState | undefined {
   try {
-    const { writer, ...published } = JSON.parse(textOrEmpty(pathIn(runDir)));
+    const { writer, ...published } = JSON.parse(textOrEmpty(stateFilePath(runDir)));
     return writer === writerId() ? published : undefined;
   } catch {
     return undefined;

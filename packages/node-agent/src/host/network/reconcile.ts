@@ -8,15 +8,15 @@ import { planFirewall } from './firewall/iptables/plan.ts';
 import type { OwnForwarding } from './firewall/ownForwarding.ts';
 import { IncompleteFilter, planPacketFilter, sectionsOf } from './firewall/packetFilter.ts';
 import { planSysctls } from './firewall/sysctls.ts';
-import { type KernelAccess, thisKernel } from './kernel/access.ts';
+import { type KernelAccess, realKernel } from './kernel/access.ts';
 import type { ChangeScope } from './kernel/kernelEvents.ts';
 import { planTables } from './kernel/nftables.ts';
 import type { Repair, RouteProblem } from './kernel/repair.ts';
 import { planBlackholes } from './routes/blackholes.ts';
 import { planRoutes } from './routes/routes.ts';
 import type { KernelState } from './state.ts';
-import { carrierOf } from './tunnel/carrier.ts';
-import { planClosing } from './tunnel/closing.ts';
+import { wireguardDeviceName } from './tunnel/carrier.ts';
+import { planExposedDevicesDown } from './tunnel/closing.ts';
 import { planDevice, planPeers, tunnelDevice } from './tunnel/device.ts';
 import { standInRanges } from './tunnel/standIn.ts';
 import { planWireguard } from './tunnel/wireguardDevice.ts';
@@ -65,7 +65,7 @@ const parts: readonly Part[] = [
     idleRounds: Infinity,
     inputs: ({ tunnel }) => tunnel?.device,
     async plan(kernel, { network, pools, tunnel, blackholes }) {
-      const closing = await planClosing(kernel, network, tunnel?.device);
+      const closing = await planExposedDevicesDown(kernel, network, tunnel?.device);
       if (closing.length === 0 || tunnel?.device.key === undefined || !blackholes) return closing;
       // A closed tunnel has no routes, so a switch to encryption writes its blackholes first.
       return [...(await planBlackholes(kernel, pools, blackholes)), ...closing];
@@ -110,7 +110,7 @@ const parts: readonly Part[] = [
     inputs: ({ tunnel }) => tunnel?.peers,
     plan: async (kernel, { network, tunnel }) =>
       tunnel?.peers
-        ? planWireguardPeers(kernel, carrierOf(tunnelDevice(network)), tunnel.peers)
+        ? planWireguardPeers(kernel, wireguardDeviceName(tunnelDevice(network)), tunnel.peers)
         : [],
   },
   {
@@ -166,7 +166,7 @@ const parts: readonly Part[] = [
 const deviceParts: readonly PartName[] = ['former tunnel', 'WireGuard device', 'tunnel device'];
 
 /** Returns the parts of the kernel state that an event with this scope may have changed. */
-export function partsIn(scope: ChangeScope | undefined): readonly PartName[] {
+export function partsInScope(scope: ChangeScope | undefined): readonly PartName[] {
   return parts
     .filter((part) => scope === undefined || part.scope === scope)
     .map(({ name }) => name);
@@ -191,7 +191,7 @@ export interface Outcome {
  */
 export async function applyState(
   state: KernelState,
-  kernel: KernelAccess = thisKernel,
+  kernel: KernelAccess = realKernel,
   isDue: (part: Part) => boolean = () => true,
   onPart?: (name: PartName) => void,
 ): Promise<Outcome> {
@@ -258,7 +258,7 @@ export interface Difference {
 /** Lists how the kernel differs from the desired state. Changes nothing, and never rejects. */
 export async function differencesFrom(
   state: KernelState,
-  kernel: KernelAccess = thisKernel,
+  kernel: KernelAccess = realKernel,
 ): Promise<readonly Difference[]> {
   const differences: Difference[] = [];
   for (const { name: part, plan } of parts) {

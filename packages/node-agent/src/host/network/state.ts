@@ -13,7 +13,7 @@ import type { ScriptState } from './firewall/upScript.ts';
 import type { NftTable } from './kernel/nftables.ts';
 import type { Section } from './kernel/sections.ts';
 import type { Blackholes } from './routes/blackholes.ts';
-import type { DesiredRoutes, HopTo } from './routes/desired.ts';
+import type { DesiredRoutes, NextHopChooser } from './routes/desired.ts';
 import type { Route } from './routes/kernel.ts';
 import type { DefaultHop, HostNetwork, HostRoute } from './routes/networks.ts';
 import type { TunnelSettings } from './tunnel/device.ts';
@@ -105,7 +105,7 @@ export interface KernelInputs {
   readonly members: ReadonlyMap<MemberId, Pick<MemberBody, 'nodeAddresses' | 'dial' | 'tunnelKey'>>;
   readonly isAdmitted: (member: MemberId) => boolean;
   readonly isGone: (member: MemberId) => boolean;
-  readonly hopTo: HopTo;
+  readonly chooseHop: NextHopChooser;
   /** This node's space. Undefined until it is confirmed after a start. */
   readonly holdings: readonly Pick<Holding, 'pool' | 'prefix' | 'use'>[] | undefined;
   /** The names of the pools under migration. */

@@ -2,7 +2,7 @@
 import { must } from '@hedgerow/core';
 import type { Ownership } from '@hedgerow/core/ownership';
 import { type Pool, parsePoolSpec } from '@hedgerow/core/pool';
-import { type KernelAccess, notInstalled } from './kernel/access.ts';
+import { type KernelAccess, notInstalledStatus } from './kernel/access.ts';
 import type { IpOutput, RunIp } from './kernel/runIp.ts';
 import type { KernelInputs } from './state.ts';
 
@@ -84,7 +84,7 @@ export class FakeKernel implements KernelAccess {
 
   #answer(program: string, args: string, input: string): IpOutput {
     if (this.missing.has(program))
-      return { stdout: '', stderr: 'not installed', status: notInstalled };
+      return { stdout: '', stderr: 'not installed', status: notInstalledStatus };
     const fixed = [...this.outputs].find(([start]) => `${program} ${args}`.startsWith(start));
     const stdout = fixed?.[1] ?? this.#execute(program, args, input.trim().split('\n'));
     return { stdout: stdout ?? '', stderr: '', status: stdout === undefined ? 1 : 0 };
@@ -207,7 +207,7 @@ export function testInputs(changes: Partial<KernelInputs> = {}): KernelInputs {
     members: new Map([['birch', { nodeAddresses: ['192.0.2.2'], dial: [] }]]),
     isAdmitted: () => true,
     isGone: () => false,
-    hopTo: (_member, [first]) => first,
+    chooseHop: (_member, [first]) => first,
     holdings: [
       { pool: 'a', prefix: '10.0.0.0/24', use: 'committed' },
       { pool: 'a', prefix: '10.0.1.0/24', use: 'reserve' },

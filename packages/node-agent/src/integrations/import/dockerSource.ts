@@ -9,7 +9,7 @@ import { must, ok, type Result, refuse } from '@hedgerow/core';
 import { formatPrefix, overlaps, parseAddress, prefixOf, subtract } from '@hedgerow/core/address';
 import { outsideZoneText, zoneAdvice } from '@hedgerow/core/internal/zones';
 import type { Allocator } from '../../allocator/index.ts';
-import { addressesOfHost, inSandboxes } from '../../host/leaks/index.ts';
+import { addressesInSandboxes, addressesOfHost } from '../../host/leaks/index.ts';
 import { single } from '../../support/addresses.ts';
 import { fileErrorText } from '../../support/fileErrorText.ts';
 import { shellQuote } from '../../support/text.ts';
@@ -121,7 +121,7 @@ async function planRemoved(
     ...[...networks.values()].flatMap(({ endpoints }) => endpoints.map(({ address }) => address)),
     ...machine.here.keys(),
     ...addressesOfHost(),
-    ...(await inSandboxes(place.value, held)),
+    ...(await addressesInSandboxes(place.value, held)),
   ]);
   const steps = [
     ...listed.value.filter(({ attachment }) => attachment.interface.startsWith('import.')),

@@ -7,10 +7,10 @@
 import { ok, type Result, refuse } from '@hedgerow/core';
 import type { Allocator } from '../../allocator/index.ts';
 import {
-  addressesSeen,
   machineNamespaces,
   mountedSandboxes,
   type Sandbox,
+  scanAddresses,
 } from '../../host/leaks/index.ts';
 import { entryFor, type RuntimeCache, readRuntimeCache } from './runtimeCache.ts';
 import type { Foreign, Step } from './types.ts';
@@ -35,7 +35,7 @@ export type Locate = (
 
 /** Takes a snapshot of this machine's containers and their addresses. Code: `blind`. */
 export async function inspectMachine(): Promise<Result<Machine>> {
-  const { addresses, unseen } = await addressesSeen();
+  const { addresses, unseen } = await scanAddresses();
   if (unseen !== undefined) return refuse('blind', `Cannot inspect all containers: ${unseen}.`);
   const places = Array.from(
     Map.groupBy(addresses, ({ text }) => text),

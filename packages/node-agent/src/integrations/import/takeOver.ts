@@ -11,7 +11,7 @@
 import { statSync } from 'node:fs';
 import { ok, type Result, refuse } from '@hedgerow/core';
 import type { MigrationStep } from '../../contract/migrations.ts';
-import { noteSandboxes } from '../../host/leaks/index.ts';
+import { recordSandboxes } from '../../host/leaks/index.ts';
 import { fileErrorText } from '../../support/fileErrorText.ts';
 import {
   type ClusterState,
@@ -171,7 +171,7 @@ async function holdAll(
   );
   try {
     for (const [address, group] of Map.groupBy(hidden, (step) => step.address))
-      noteSandboxes(
+      recordSandboxes(
         place.value,
         address,
         group.flatMap(({ sandboxes = [] }) => sandboxes),

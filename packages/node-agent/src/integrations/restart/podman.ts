@@ -5,7 +5,7 @@
  * It is left alone once its user has started, stopped or removed it.
  */
 import { ok, type Result } from '@hedgerow/core';
-import { rowsOf } from '../../host/network/kernel/runIp.ts';
+import { parseJsonRows } from '../../host/network/kernel/runIp.ts';
 import type { StartLog } from './startLog.ts';
 
 /** Runs a program, and returns its output. The message of a refusal has its error output. */
@@ -101,7 +101,7 @@ async function settle(
 ): Promise<boolean> {
   const inspected = await exec('podman', 'container', 'inspect', Id);
   if (!inspected.ok) return inspected.error.message.includes('no such container');
-  const [current] = rowsOf<PodmanContainer>(inspected.value);
+  const [current] = parseJsonRows<PodmanContainer>(inspected.value);
   if (!current || !wantsToRun(current) || current.State.StartedAt !== State.StartedAt) return true;
   const started = await exec('podman', 'start', Id);
   if (started.ok) {
@@ -121,7 +121,7 @@ async function settle(
 async function inspectOurs(exec: Exec): Promise<Result<readonly PodmanContainer[]>> {
   const networks = await exec('podman', 'network', 'ls', '--format=json');
   if (!networks.ok) return networks;
-  const ours = rowsOf<Network>(networks.value).filter(usesHedgerow);
+  const ours = parseJsonRows<Network>(networks.value).filter(usesHedgerow);
   if (ours.length === 0) return ok([]);
   const all = await inspectAll(exec);
   if (!all.ok) return all;
@@ -136,12 +136,12 @@ async function inspectAll(exec: Exec): Promise<Result<readonly PodmanContainer[]
   const ids = listed.value.match(/\S+/g);
   if (ids === null) return ok([]);
   const inspected = await exec('podman', 'container', 'inspect', ...ids);
-  if (inspected.ok) return ok(rowsOf<PodmanContainer>(inspected.value));
+  if (inspected.ok) return ok(parseJsonRows<PodmanContainer>(inspected.value));
   // One damaged or just removed container fails the whole command, and must not keep the others from starting.
   const readable: PodmanContainer[] = [];
   for (const id of ids) {
     const one = await exec('podman', 'container', 'inspect', id);
-    if (one.ok) readable.push(...rowsOf<PodmanContainer>(one.value));
+    if (one.ok) readable.push(...parseJsonRows<PodmanContainer>(one.value));
   }
   return readable.length > 0 ? ok(readable) : inspected;
 }

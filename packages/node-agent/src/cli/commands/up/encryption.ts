@@ -1,6 +1,6 @@
 /** What `up` does for the encrypted tunnel: it names the option, checks that it can work, and adopts it from other hosts. */
 import { ok, type Result, refuse } from '@hedgerow/core';
-import { modeOfUp, routeModeOf } from '../../../host/network/index.ts';
+import { defaultUpMode, routeModeOf } from '../../../host/network/index.ts';
 import { envVariableName } from '../../config/index.ts';
 import type { Host } from '../../system/host.ts';
 import { wireguardObstacle } from '../../system/wireguard.ts';
@@ -19,7 +19,7 @@ function hasDefaultMode({ flags, env }: UpRequest, { settings }: UpFacts): boole
   const { userOptions, upOptions, isEdited } = settings;
   if (flags['routes'] || env[envVariableName('routes')] || 'routes' in userOptions || isEdited)
     return false;
-  return (upOptions['routes'] ?? modeOfUp.name) === modeOfUp.name;
+  return (upOptions['routes'] ?? defaultUpMode.name) === defaultUpMode.name;
 }
 
 /** Tells the user about encryption before a new cluster is created without it. */

@@ -5,7 +5,7 @@ import {
   type KernelAccess,
   type PartName,
   publishedState,
-  thisKernel,
+  realKernel,
 } from '../../../host/network/index.ts';
 import { waitFor } from '../../ask.ts';
 
@@ -29,7 +29,7 @@ const forwardingParts: readonly PartName[] = [
 export async function waitForForwarding(
   runDir: string,
   timeoutMs: number,
-  kernel: KernelAccess = thisKernel,
+  kernel: KernelAccess = realKernel,
 ): Promise<Result<void>> {
   const waitMs = Math.max(timeoutMs, minWaitMs);
   const checked = await waitFor(

@@ -1,7 +1,7 @@
 /** Chooses the MTU of the networks that `up` creates. A container with a larger one than the tunnel loses its first large datagram. */
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { callAgent } from '../../../api/index.ts';
-import { publishedState, thisKernel } from '../../../host/network/index.ts';
+import { publishedState, realKernel } from '../../../host/network/index.ts';
 import { showRows } from '../../../host/network/kernel/access.ts';
 import { defaultMtu, type LinkRow, mtuOf } from '../../../host/network/tunnel/device.ts';
 import { waitFor } from '../../ask.ts';
@@ -27,6 +27,6 @@ export async function networkMtu(
       'install',
       'The agent has not set up its tunnel in time. Repeat "hedgerow up" with a longer --timeout.',
     );
-  const mtu = mtuOf(device, await showRows<LinkRow>(thisKernel, 'ip address show'));
+  const mtu = mtuOf(device, await showRows<LinkRow>(realKernel, 'ip address show'));
   return ok(mtu < defaultMtu ? mtu : undefined);
 }

@@ -2,7 +2,7 @@
 import { existsSync, lstatSync, readlinkSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { ok, type Result, refuse } from '@hedgerow/core';
-import { addressesSeen } from '../../../host/leaks/index.ts';
+import { scanAddresses } from '../../../host/leaks/index.ts';
 import { wouldStartDocker } from '../../../integrations/docker/connection.ts';
 import { callEngine } from '../../../integrations/docker/engine.ts';
 import { defaultEngine } from '../../../integrations/docker/places.ts';
@@ -34,7 +34,7 @@ export function realHost(caller: CallerContext, timeout: string, programTimeoutM
       searchPath.split(':').some((directory) => existsSync(join(directory, program))),
     programPath: bundledProgramPath,
     isListening: answers,
-    containerAddresses: async () => (await addressesSeen()).addresses.map(({ address }) => address),
+    containerAddresses: async () => (await scanAddresses()).addresses.map(({ address }) => address),
     exists: existsSync,
     list: namesIn,
     read: textOrEmpty,

@@ -5,7 +5,12 @@ import { ok, type Refusal, type Result, refuse } from '@hedgerow/core';
 import { dnsDomain, dnsProbePath } from '@hedgerow/core/internal/podNames';
 import { callAgent } from '../../../api/index.ts';
 import type { Status } from '../../../contract/status.ts';
-import { modeOfUp, routeModeOf, scriptFile, scriptState } from '../../../host/network/index.ts';
+import {
+  defaultUpMode,
+  routeModeOf,
+  scriptFile,
+  scriptState,
+} from '../../../host/network/index.ts';
 import { followsFromOutage, isUnanswered } from '../../../support/outage.ts';
 import { listed, nameOrId, plural } from '../../../support/text.ts';
 import { alreadyPrinted, printResult } from '../../answer.ts';
@@ -77,7 +82,7 @@ export async function printClosingLines(
   const lost = await lostHostAdvice(caller, roster);
   const { member, network, routes } = roster.status;
   const flags = [
-    ...(routes === modeOfUp.name ? [] : [`--routes ${routes}`]),
+    ...(routes === defaultUpMode.name ? [] : [`--routes ${routes}`]),
     ...(config.tunnelPort === undefined ? [] : [`--tunnel-port ${config.tunnelPort}`]),
   ];
   const examples = runtimes.flatMap(({ obstacle, example }) => (obstacle ? [] : example));

@@ -3,7 +3,7 @@
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { stringify } from 'yaml';
 import {
-  modeOfUp,
+  defaultUpMode,
   type ScriptState,
   scriptFile,
   scriptState,
@@ -116,7 +116,7 @@ export function mergeSettings(
   { userOptions, upOptions, isEdited, script, isNewHost }: SettingsFacts,
 ): Result<Settings> {
   const settings = { ...upOptions };
-  if (!('routes' in userOptions)) settings['routes'] ??= modeOfUp.name;
+  if (!('routes' in userOptions)) settings['routes'] ??= defaultUpMode.name;
   if (!('forwarding' in userOptions) && !isEdited && script !== 'edited')
     settings['forwarding'] ??= 'on';
   for (const { key, sameAs = key } of storedOptions) {

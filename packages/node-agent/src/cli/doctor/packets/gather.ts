@@ -1,5 +1,5 @@
 /** The packet probe: it attaches a short-lived namespace to each network, and sends what a container would send. */
-import { forwardingSwitches } from '../../../host/machine/forwarding.ts';
+import { forwardingSysctls } from '../../../host/machine/forwarding.ts';
 import { publishedState } from '../../../host/network/index.ts';
 import { familyOf } from '../../../support/addresses.ts';
 import type { Host } from '../../system/host.ts';
@@ -69,7 +69,7 @@ function probeSkipReason(network: ProbedNetwork, facts: Facts, host: Host): stri
   // Do not probe while forwarding is off, because the standard CNI plugins would turn it on.
   const isOff = facts.pools
     .filter(({ name }) => network.pools.includes(name))
-    .some(({ prefix }) => facts.sysctls[forwardingSwitches[familyOf(prefix)]] === '0');
+    .some(({ prefix }) => facts.sysctls[forwardingSysctls[familyOf(prefix)]] === '0');
   return isOff ? 'forwarding is off' : undefined;
 }
 

@@ -1,5 +1,5 @@
 /** Reads the interfaces and routes of the host or of a probe's namespace. */
-import { rowsOf } from '../../../host/network/kernel/runIp.ts';
+import { parseJsonRows } from '../../../host/network/kernel/runIp.ts';
 import type { ProbeOrigin } from './namespace.ts';
 
 interface Link {
@@ -22,7 +22,7 @@ export async function firstRow<Row>(
   ...args: string[]
 ): Promise<Row | undefined> {
   const listed = await origin.exec(['ip', '-json', ...args]);
-  return listed.ok ? rowsOf<Row>(listed.value)[0] : undefined;
+  return listed.ok ? parseJsonRows<Row>(listed.value)[0] : undefined;
 }
 
 /** An interface with its addresses. */

@@ -3,7 +3,7 @@ import { desiredState } from '../desiredState.ts';
 import { noRules, tableWith } from '../kernel/sections.ts';
 import type { KernelInputs } from '../state.ts';
 import { testInputs, testPools } from '../testKernel.ts';
-import { throughTunnel } from '../tunnel/device.ts';
+import { tunnelRouteBuilder } from '../tunnel/device.ts';
 
 function rulesOf(changes: Partial<KernelInputs>): readonly string[] {
   const { betweenPools, separation = noRules } = desiredState(testInputs(changes));
@@ -38,6 +38,6 @@ test('an agent that writes only routes removes the rules of a pool that is no lo
 });
 
 test('hold-down probes get TTL 255, so that they pass the isolation rules of a forgotten host', () => {
-  const route = throughTunnel(testInputs().network, [])('10.0.9.0/26', 'cedar', '192.0.2.3');
+  const route = tunnelRouteBuilder(testInputs().network, [])('10.0.9.0/26', 'cedar', '192.0.2.3');
   expect(rulesOf({ probeRoutes: [route] })).toEqual([expect.stringContaining('ip ttl set 255')]);
 });

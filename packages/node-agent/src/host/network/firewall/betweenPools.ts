@@ -13,7 +13,7 @@ import { bridgeName, userBridges } from '../routes/bridges.ts';
 import type { KernelInputs, KernelState } from '../state.ts';
 import { tunnelDevice } from '../tunnel/device.ts';
 import type { ClosedBridge } from './closedBridges.ts';
-import { addressIn } from './poolFilter.ts';
+import { addressMatches } from './poolFilter.ts';
 import { probePort } from './removedHosts.ts';
 
 /** Returns the table without rules, which removes it from the kernel. */
@@ -44,21 +44,21 @@ function rulesBetweenPools(
   const tunnel = tunnelDevice(network);
   const routed = pools.filter(({ routes }) => routes !== 'none');
   const all = routed.map(({ prefix }) => prefix);
-  const closed = closedNetworks(inputs.closedBridges ?? [], all, tunnel);
+  const closed = closedNetworkRules(inputs.closedBridges ?? [], all, tunnel);
   if (routed.some(({ isolated }) => isolated)) {
-    const sections = [separation(routed, tunnel), forgedSources(all), closed];
-    const filters = joinSections(...sections, hostPackets(tunnel, all));
+    const sections = [separationRules(routed, tunnel), forgedSourceRules(all), closed];
+    const filters = joinSections(...sections, markHostPackets(tunnel, all));
     return { filters, nat: [preserveSourceChain(all, all)] };
   }
   const bridges = managesForwarding ? userBridges(networks) : [];
-  const bridged = all.filter((pool) =>
+  const bridgedPools = all.filter((pool) =>
     bridges.some(({ prefix }) => overlaps(prefixOf(pool), prefix)),
   );
   // A forgotten member may still isolate a pool that has been opened since. The hold-down probe must pass there too.
-  const probes = probeRoutes.some((route) => route.tunnel) ? hostPackets(tunnel, all) : noRules;
+  const probes = probeRoutes.some((route) => route.tunnel) ? markHostPackets(tunnel, all) : noRules;
   return {
     filters: joinSections(closed, probes),
-    nat: bridged.length > 0 ? [preserveSourceChain(bridged, all)] : [],
+    nat: bridgedPools.length > 0 ? [preserveSourceChain(bridgedPools, all)] : [],
   };
 }
 
@@ -69,16 +69,16 @@ function rulesBetweenPools(
 const hostTtl = 255;
 const ttlFields = { 4: 'ip ttl', 6: 'ip6 hoplimit' } as const;
 
-function hostPackets(tunnel: string, pools: readonly string[]): Section {
+function markHostPackets(tunnel: string, pools: readonly string[]): Section {
   const output = ([4, 6] as const).flatMap((family) =>
-    addressIn('daddr', inFamily(family, pools)).map(
+    addressMatches('daddr', inFamily(family, pools)).map(
       (to) => `oifname "${tunnel}" ${to} ${ttlFields[family]} set ${hostTtl}`,
     ),
   );
   return { hooks: { output }, chains: [] };
 }
 
-function separation(pools: readonly Pool[], tunnel: string): Section {
+function separationRules(pools: readonly Pool[], tunnel: string): Section {
   const allowed = [
     // Accept only the replies of a connection, so that one which predates the isolation ends too.
     'ct direction reply',
@@ -93,7 +93,7 @@ function separation(pools: readonly Pool[], tunnel: string): Section {
     .filter(({ isolated }) => isolated)
     .flatMap(({ prefix }) => {
       const others = prefixes.filter((other) => other !== prefix);
-      return [...between([prefix], others), ...between(others, [prefix])];
+      return [...trafficMatches([prefix], others), ...trafficMatches(others, [prefix])];
     });
   const rules = [
     ...allowed.map((match) => `${match} return`),
@@ -113,22 +113,22 @@ function separation(pools: readonly Pool[], tunnel: string): Section {
  * Enforces Docker's `--internal` and `enable_icc=false`, whose own rules come after those that accept the pools. A
  * network spans its pool on all hosts.
  */
-function closedNetworks(
+function closedNetworkRules(
   bridges: readonly ClosedBridge[],
   pools: readonly string[],
   tunnel: string,
 ): Section {
   const dropped = bridges.flatMap(({ device, subnet, restriction }) => {
-    const own = pools.find((pool) => overlaps(prefixOf(pool), prefixOf(subnet)));
-    if (own === undefined) return [];
-    const ip = familyOf(own) === 4 ? 'ip' : 'ip6';
+    const bridgePool = pools.find((pool) => overlaps(prefixOf(pool), prefixOf(subnet)));
+    if (bridgePool === undefined) return [];
+    const ip = familyOf(bridgePool) === 4 ? 'ip' : 'ip6';
     if (restriction === 'no-icc')
-      return addressIn('saddr', inFamily(familyOf(own), pools)).map(
+      return addressMatches('saddr', inFamily(familyOf(bridgePool), pools)).map(
         (from) => `oifname "${device}" ${from} ct status & dnat == 0`,
       );
     return [
-      `oifname "${device}" iifname != "${device}" ${ip} saddr != ${own}`,
-      `iifname "${device}" oifname != "${device}" ${ip} daddr != ${own}`,
+      `oifname "${device}" iifname != "${device}" ${ip} saddr != ${bridgePool}`,
+      `iifname "${device}" oifname != "${device}" ${ip} daddr != ${bridgePool}`,
     ];
   });
   if (dropped.length === 0) return noRules;
@@ -145,8 +145,8 @@ function closedNetworks(
 }
 
 /** Keeps a container from posing as one of another pool, on the one bridge whose sources the pool filter does not check. */
-function forgedSources(pools: readonly string[]): Section {
-  const prerouting = addressIn('saddr', pools).map(
+function forgedSourceRules(pools: readonly string[]): Section {
+  const prerouting = addressMatches('saddr', pools).map(
     (from) => `iifname "${bridgeName}" ${from} fib saddr . iif oif missing counter drop`,
   );
   return { hooks: { prerouting }, chains: [] };
@@ -157,7 +157,7 @@ function forgedSources(pools: readonly string[]): Section {
  * the tunnel's address, which may be in another pool.
  */
 function preserveSourceChain(from: readonly string[], to: readonly string[]): NftChain {
-  const mappings = between(from, to).map((match) => {
+  const mappings = trafficMatches(from, to).map((match) => {
     const [ip] = match.split(' ');
     return `${match} snat ${ip} to ${ip} saddr`;
   });
@@ -167,10 +167,10 @@ function preserveSourceChain(from: readonly string[], to: readonly string[]): Nf
 }
 
 /** Returns one match for each address family that both lists have. */
-function between(from: readonly string[], to: readonly string[]): readonly string[] {
+function trafficMatches(from: readonly string[], to: readonly string[]): readonly string[] {
   return ([4, 6] as const).flatMap((family) => {
-    const [source] = addressIn('saddr', inFamily(family, from));
-    const [destination] = addressIn('daddr', inFamily(family, to));
+    const [source] = addressMatches('saddr', inFamily(family, from));
+    const [destination] = addressMatches('daddr', inFamily(family, to));
     return source && destination ? `${source} ${destination}` : [];
   });
 }

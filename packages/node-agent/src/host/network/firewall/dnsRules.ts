@@ -10,7 +10,7 @@ import type { NftChain } from '../kernel/nftables.ts';
 import { noRules, type Section } from '../kernel/sections.ts';
 import type { KernelInputs, KernelState } from '../state.ts';
 import type { FirewallRule } from './iptables/chains.ts';
-import { addressIn } from './poolFilter.ts';
+import { addressMatches } from './poolFilter.ts';
 
 /** dnsmasq listens on this port. */
 export const dnsPort = 4753;
@@ -19,7 +19,7 @@ export const dnsPort = 4753;
  * Diverted queries have their own conntrack zone. Otherwise the first query of a socket would decide where all its
  * later ones go.
  */
-const zone = 4710;
+const conntrackZone = 4710;
 
 /** The domain as it appears in a DNS packet. Each label follows its length, and an empty label ends the name. */
 const encodedDomain: Buffer = Buffer.from(
@@ -30,24 +30,24 @@ const encodedDomain: Buffer = Buffer.from(
 /** The name in a query follows the headers of UDP and DNS. Bytes. */
 const nameOffset = 20;
 /** One payload match compares at most this many bytes. */
-const widestMatch = 16;
+const maxMatchBytes = 16;
 /** Many kernels refuse a payload match that begins after this byte. */
-const lastOffset = 255;
+const maxOffset = 255;
 
 /** Matches these upper-case bytes in either case, `offset` bytes after the start of the UDP header. */
-function bytesAt(offset: number, bytes: Buffer): string {
+function payloadMatch(offset: number, bytes: Buffer): string {
   const mask = Buffer.from(bytes.map((byte) => (byte >= 0x41 ? 0xdf : 0xff)));
   return `@th,${offset * 8},${bytes.length * 8} & 0x${mask.toString('hex')} == 0x${bytes.toString('hex')}`;
 }
 
 /** nftables cannot search a packet, so there is one rule for each place where the domain may begin. */
 function domainRules(): readonly string[] {
-  const head = encodedDomain.subarray(0, -widestMatch);
-  const tail = encodedDomain.subarray(-widestMatch);
+  const head = encodedDomain.subarray(0, -maxMatchBytes);
+  const tail = encodedDomain.subarray(-maxMatchBytes);
   const rules: string[] = [];
-  for (let at = nameOffset; at + head.length <= lastOffset; at++)
+  for (let at = nameOffset; at + head.length <= maxOffset; at++)
     rules.push(
-      `${bytesAt(at, head)} ${bytesAt(at + head.length, tail)} ct original zone set ${zone} return`,
+      `${payloadMatch(at, head)} ${payloadMatch(at + head.length, tail)} ct original zone set ${conntrackZone} return`,
     );
   return rules;
 }
@@ -57,23 +57,23 @@ const domainChain: NftChain = { name: 'domain', rules: domainRules() };
 /** Returns the nftables rules that divert the queries of this host and of `pools`. */
 export function dnsRules(pools: readonly string[]): Section {
   // Also divert queries from Docker's other bridges, because a container with a second network may send them there.
-  const origins = [...addressIn('saddr', pools), 'iifname "br-*"', 'iifname "docker0"'];
+  const origins = [...addressMatches('saddr', pools), 'iifname "br-*"', 'iifname "docker0"'];
   const containers = {
     name: 'containers',
     rules: origins.map((from) => `${from} goto ${domainChain.name}`),
   };
   // The priority puts these chains just ahead of the nat table of iptables.
-  const diversions = ['output', 'prerouting'].map((hook) => ({
+  const redirectChains = ['output', 'prerouting'].map((hook) => ({
     name: `divert_${hook}`,
     hook: `type nat hook ${hook} priority -101`,
-    rules: [`udp dport 53 ct original zone ${zone} redirect to :${dnsPort}`],
+    rules: [`udp dport 53 ct original zone ${conntrackZone} redirect to :${dnsPort}`],
   }));
   return {
     hooks: {
       output: [`udp dport 53 jump ${domainChain.name}`],
       prerouting: [`udp dport 53 jump ${containers.name}`],
     },
-    chains: [domainChain, containers, ...diversions],
+    chains: [domainChain, containers, ...redirectChains],
   };
 }
 

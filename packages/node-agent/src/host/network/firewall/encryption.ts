@@ -3,7 +3,7 @@ import { covers, formatPrefix, prefixOf, subtract } from '@hedgerow/core/address
 import { joinSections, type Section } from '../kernel/sections.ts';
 import { blackholeTable } from '../routes/blackholes.ts';
 import type { KernelInputs, KernelState } from '../state.ts';
-import { arrivalAddress, carrierOf, innerPort } from '../tunnel/carrier.ts';
+import { arrivalAddress, innerPort, wireguardDeviceName } from '../tunnel/carrier.ts';
 import { tunnelDevice } from '../tunnel/device.ts';
 import type { FirewallRule } from './iptables/chains.ts';
 import { closedPrefixes, uplinksOf } from './isolation.ts';
@@ -20,19 +20,19 @@ export function carrierFilter(
   senders: readonly string[],
   removed: readonly string[],
 ): Section {
-  const arrives = `iifname "${carrierOf(tunnelDevice(inputs.network))}"`;
-  const inTunnel = `udp dport ${innerPort(port)}`;
-  const admitted =
-    senders.length > 0 ? [`${inTunnel} ip6 saddr { ${senders.join(', ')} } return`] : [];
-  const fromPeers = { name: 'tunnel_senders', rules: [...admitted, 'drop'] };
+  const fromCarrier = `iifname "${wireguardDeviceName(tunnelDevice(inputs.network))}"`;
+  const innerPortMatch = `udp dport ${innerPort(port)}`;
+  const acceptRules =
+    senders.length > 0 ? [`${innerPortMatch} ip6 saddr { ${senders.join(', ')} } return`] : [];
+  const fromPeers = { name: 'tunnel_senders', rules: [...acceptRules, 'drop'] };
   // firewalld accepts translated packets in every zone, so this needs neither a change to it nor a reload.
   const admit = {
     name: 'admit',
     hook: 'type nat hook prerouting priority -101',
-    rules: [`${arrives} ${inTunnel} dnat ip6 to ${arrivalAddress}`],
+    rules: [`${fromCarrier} ${innerPortMatch} dnat ip6 to ${arrivalAddress}`],
   };
   return joinSections(removedHostRules(inputs, innerPort(port), removed), {
-    hooks: { input: [`${arrives} jump ${fromPeers.name}`] },
+    hooks: { input: [`${fromCarrier} jump ${fromPeers.name}`] },
     chains: [fromPeers, admit],
   });
 }
@@ -45,7 +45,7 @@ export function withEncryption(state: KernelState, inputs: KernelInputs): Kernel
     const hasLeftovers = firewall !== undefined && inputs.hasUsedEncryption;
     return hasLeftovers ? { ...state, firewall: { ...firewall, coversBothFamilies: true } } : state;
   }
-  const closed = withoutLeaks({ ...withMigrationBlackholes(state, inputs), tunnel }, inputs);
+  const closed = withLeakRules({ ...withMigrationBlackholes(state, inputs), tunnel }, inputs);
   if (firewall === undefined || firewall.rules.length === 0) return closed;
   const rules = [...firewall.rules, ...carrierRules(network, tunnel.device.port)];
   return { ...closed, firewall: { ...firewall, rules } };
@@ -53,7 +53,7 @@ export function withEncryption(state: KernelState, inputs: KernelInputs): Kernel
 
 /** These rules pass the tunnel through ufw, which drops IPv6 in both directions if its IPv6 support is off. */
 function carrierRules(network: string, port: number): readonly FirewallRule[] {
-  const ruleTail = `${carrierOf(tunnelDevice(network))} -p udp --dport ${innerPort(port)} -j ACCEPT`;
+  const ruleTail = `${wireguardDeviceName(tunnelDevice(network))} -p udp --dport ${innerPort(port)} -j ACCEPT`;
   return [
     { family: 6, chain: 'input', text: `-i ${ruleTail}` },
     { family: 6, chain: 'output', text: `-o ${ruleTail}` },
@@ -61,7 +61,7 @@ function carrierRules(network: string, port: number): readonly FirewallRule[] {
 }
 
 /** Drops pool traffic that has no route through the tunnel. With `forwarding: on`, `withIsolation` has done so. */
-function withoutLeaks(
+function withLeakRules(
   state: KernelState & Required<Pick<KernelState, 'tunnel'>>,
   inputs: KernelInputs,
 ): KernelState {

@@ -20,7 +20,7 @@ import { blackholeTable } from '../routes/blackholes.ts';
 import { bridgeName, userBridges } from '../routes/bridges.ts';
 import { isPodBridge } from '../routes/desired.ts';
 import type { KernelInputs, KernelState } from '../state.ts';
-import { tunnelPackets } from '../tunnel/filter.ts';
+import { tunnelPacketMatch } from '../tunnel/filter.ts';
 import type { FirewallRule } from './iptables/chains.ts';
 import { poolFilter } from './poolFilter.ts';
 
@@ -34,7 +34,7 @@ export function withIsolation(state: KernelState, inputs: KernelInputs): KernelS
   const uplinks = uplinksOf(inputs);
   const closed = closedPrefixes(inputs, uplinks);
   const hasTunnel = tunnel !== undefined;
-  const outerPackets = tunnel && tunnelPackets(network, tunnel.device.port);
+  const outerPackets = tunnel && tunnelPacketMatch(network, tunnel.device.port);
   const filtered = {
     ...state,
     poolFilter: poolFilter(network, { closed, pools, uplinks, hasTunnel, outerPackets }),
@@ -99,10 +99,14 @@ export function closedPrefixes(
  * prefix, which `pool grow` excludes although no machine has them.
  */
 function foreignRanges({ exclude = [], grownFrom = [] }: Pool): readonly Prefix[] {
-  const ends = grownFrom.map(prefixOf).flatMap((earlier) => [earlier, lastAddress(earlier)]);
+  const boundaryAddresses = grownFrom
+    .map(prefixOf)
+    .flatMap((earlier) => [earlier, lastAddress(earlier)]);
   return exclude
     .map(prefixOf)
-    .filter((range) => sizeNumber(range) > 2 || !ends.some((end) => contains(range, end)));
+    .filter(
+      (range) => sizeNumber(range) > 2 || !boundaryAddresses.some((end) => contains(range, end)),
+    );
 }
 
 /**

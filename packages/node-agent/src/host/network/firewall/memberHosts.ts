@@ -15,10 +15,10 @@ export function memberHosts({
       ? [...nodeAddresses, ...dial.map((address) => address.split('/')[2] ?? '')]
       : [],
   );
-  return canonical(announced);
+  return canonicalAddresses(announced);
 }
 
 /** Returns each valid address once, sorted and in its canonical form. */
-export function canonical(addresses: readonly string[]): readonly string[] {
+export function canonicalAddresses(addresses: readonly string[]): readonly string[] {
   return [...new Set(validAddresses(addresses).map(formatAddress))].sort();
 }

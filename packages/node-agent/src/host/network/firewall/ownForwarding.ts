@@ -6,15 +6,15 @@ import { renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { contains, prefixOf } from '@hedgerow/core/address';
 import { textOrEmpty } from '../../../support/files.ts';
-import { forwardingSwitches, readSwitch } from '../../machine/forwarding.ts';
-import { type KernelAccess, thisKernel } from '../kernel/access.ts';
-import { hostPlaces } from '../routes/networks.ts';
+import { forwardingSysctls, readSysctl } from '../../machine/forwarding.ts';
+import { type KernelAccess, realKernel } from '../kernel/access.ts';
+import { interfaceAddresses } from '../routes/networks.ts';
 import type { Cluster } from '../state.ts';
 import { tunnelDevice } from '../tunnel/device.ts';
 import { defaultBackend } from './iptables/backends.ts';
 
 /** Without systemd, Docker is expected to start within this time after a boot. Seconds. */
-const bootSeconds = 120;
+const dockerStartSeconds = 120;
 
 /** The address families whose forwarding is the agent's own. */
 export class OwnForwarding {
@@ -25,7 +25,7 @@ export class OwnForwarding {
   #offAtStart: readonly (4 | 6)[];
 
   /** Call it before any container can start, because the standard CNI plugins turn on forwarding too. */
-  constructor(runDir: string, bootId: string, kernel: KernelAccess = thisKernel) {
+  constructor(runDir: string, bootId: string, kernel: KernelAccess = realKernel) {
     this.#path = join(runDir, 'forwarding');
     this.#bootId = bootId;
     this.#kernel = kernel;
@@ -41,10 +41,12 @@ export class OwnForwarding {
    * which sets the policy of FORWARD to DROP only if it finds forwarding off.
    */
   async claim(wanted: readonly (4 | 6)[]): Promise<readonly (4 | 6)[]> {
-    const off = wanted.filter((family) => this.#offAtStart.includes(family) || this.#isOff(family));
+    const disabledFamilies = wanted.filter(
+      (family) => this.#offAtStart.includes(family) || this.#isOff(family),
+    );
     this.#offAtStart = [];
-    if (off.length > 0 && !(await isDockerStarting(this.#kernel)))
-      this.#families = [...new Set([...this.#families, ...off])].sort();
+    if (disabledFamilies.length > 0 && !(await isDockerStarting(this.#kernel)))
+      this.#families = [...new Set([...this.#families, ...disabledFamilies])].sort();
     if (this.#families.length > 0) this.#store();
     return this.#families;
   }
@@ -54,14 +56,14 @@ export class OwnForwarding {
     if (this.#families.length === 0) return;
     for (const family of this.#families) {
       if (await hasOtherUsers(this.#kernel, cluster, family)) continue;
-      this.#kernel.writeFile(`/proc/sys/${forwardingSwitches[family].replaceAll('.', '/')}`, '0');
+      this.#kernel.writeFile(`/proc/sys/${forwardingSysctls[family].replaceAll('.', '/')}`, '0');
     }
     this.#families = [];
     rmSync(this.#path, { force: true });
   }
 
   #isOff(family: 4 | 6): boolean {
-    return readSwitch(forwardingSwitches[family], (path) => this.#kernel.readFile(path)) === '0';
+    return readSysctl(forwardingSysctls[family], (path) => this.#kernel.readFile(path)) === '0';
   }
 
   #store(): void {
@@ -82,7 +84,7 @@ async function hasOtherUsers(
   { network, pools }: Cluster,
   family: 4 | 6,
 ): Promise<boolean> {
-  const hasGuests = (await hostPlaces(kernel.readIp))
+  const hasGuests = (await interfaceAddresses(kernel.readIp))
     .filter(({ device, isBridge }) => isBridge || device.startsWith('veth'))
     .filter(({ address }) => address.family === family)
     .some(({ address }) => !pools.some((pool) => contains(prefixOf(pool), address)));
@@ -96,7 +98,7 @@ async function hasOtherUsers(
 async function isDockerStarting(kernel: KernelAccess): Promise<boolean> {
   const jobs = await kernel.run('systemctl', ['list-jobs', '--no-legend', '--full']);
   if (jobs.status === 0) return /\b(docker|dockerd)\.service +(re)?start/.test(jobs.stdout);
-  const isBooting = Number.parseFloat(kernel.readFile('/proc/uptime')) < bootSeconds;
+  const isBooting = Number.parseFloat(kernel.readFile('/proc/uptime')) < dockerStartSeconds;
   if (!isBooting || kernel.readFile('/proc/self/net/dev').includes('docker0:')) return false;
   return (await kernel.run('dockerd', ['--version'])).status === 0;
 }

@@ -5,7 +5,7 @@ import { tableWith } from '../kernel/sections.ts';
 import { applyState } from '../reconcile.ts';
 import type { KernelInputs, KernelOptions } from '../state.ts';
 import { FakeKernel, testInputs, testPools } from '../testKernel.ts';
-import { throughTunnel } from '../tunnel/device.ts';
+import { tunnelRouteBuilder } from '../tunnel/device.ts';
 import { sectionsOf } from './packetFilter.ts';
 
 const device = 'hedgerowabcdef';
@@ -45,7 +45,9 @@ test.each<Partial<KernelInputs>>([
     sessions: { key: 'own', endpoints: new Map(), expired: [] },
   },
 ])('no section accepts a packet, which would skip the sections after it (%#)', (changes) => {
-  const probeRoutes = [throughTunnel(testInputs().network)('10.0.9.0/26', 'cedar', '192.0.2.3')];
+  const probeRoutes = [
+    tunnelRouteBuilder(testInputs().network)('10.0.9.0/26', 'cedar', '192.0.2.3'),
+  ];
   const pools = testPools('a=10.0.0.0/16', 'b=10.8.0.0/16,isolated=true');
   const closedBridges = [
     { device: 'br-a', subnet: '10.0.0.0/16', restriction: 'internal' },

@@ -7,11 +7,11 @@
  * 0.5.0 writes for the same options, and stays in force until the others are back.
  */
 import type { KernelAccess } from '../kernel/access.ts';
-import { type NftTable, nftArguments, planTables, planTogether } from '../kernel/nftables.ts';
+import { type NftTable, nftArguments, planAtomicTables, planTables } from '../kernel/nftables.ts';
 import type { Repair } from '../kernel/repair.ts';
 import { type Section, tableWith } from '../kernel/sections.ts';
 import type { KernelState } from '../state.ts';
-import { exists, tunnelDevice } from '../tunnel/device.ts';
+import { deviceExists, tunnelDevice } from '../tunnel/device.ts';
 
 /** The table could not be written with all its sections. */
 export class IncompleteFilter extends Error {
@@ -41,14 +41,14 @@ export async function planPacketFilter(
   state: KernelState,
 ): Promise<readonly Repair[]> {
   const sections = Object.values(sectionsOf(state)).filter((section) => section !== undefined);
-  if (sections.length === 0 && !exists(kernel, tunnelDevice(state.network))) return [];
-  const repairs = await planTogether(kernel, tablesOf(state, sections));
+  if (sections.length === 0 && !deviceExists(kernel, tunnelDevice(state.network))) return [];
+  const repairs = await planAtomicTables(kernel, tablesOf(state, sections));
   const { firewall, betweenPools } = state;
   // If the agent has stopped managing the firewall, the rules between pools reach their own table before they leave this one.
-  const moved =
+  const movedTables =
     repairs.length > 0 && !firewall && betweenPools?.chains.length ? [betweenPools] : [];
   return [
-    ...(await planTables(kernel, moved)),
+    ...(await planTables(kernel, movedTables)),
     ...repairs.map(({ changes, apply }) => ({
       changes,
       apply: () => apply().catch((error: Error) => writeSupported(kernel, state, error)),
@@ -62,9 +62,9 @@ function tablesOf(
   sections: readonly Section[],
 ): readonly NftTable[] {
   const isTunnelOnly = sections.every((each) => each === tunnel?.filter || isEmpty(each));
-  const used = isTunnelOnly ? '' : '_dns';
+  const activeSuffix = isTunnelOnly ? '' : '_dns';
   return ['', '_pools', '_mss', '_dns'].map((suffix) =>
-    tableWith(`${tunnelDevice(network)}${suffix}`, suffix === used ? sections : []),
+    tableWith(`${tunnelDevice(network)}${suffix}`, suffix === activeSuffix ? sections : []),
   );
 }
 
@@ -92,7 +92,8 @@ async function writeSupported(
   if (refused.length === 0 || supported.length === 0)
     throw new IncompleteFilter(failure.message, tunnel !== undefined);
   try {
-    for (const { apply } of await planTogether(kernel, tablesOf(state, supported))) await apply();
+    for (const { apply } of await planAtomicTables(kernel, tablesOf(state, supported)))
+      await apply();
   } catch (error) {
     throw new IncompleteFilter((error as Error).message, tunnel !== undefined);
   }
@@ -106,7 +107,7 @@ async function writeSupported(
  * False if nft could not run or lacked resources, because a transient fault must not remove rules that are in force.
  */
 async function isRefused(kernel: KernelAccess, section: Section): Promise<boolean> {
-  const trial = nftArguments(tableWith('hedgerow_trial', [section]));
-  const { status, stderr } = await kernel.run('nft', ['--check', ...trial]);
+  const trialArgs = nftArguments(tableWith('hedgerow_trial', [section]));
+  const { status, stderr } = await kernel.run('nft', ['--check', ...trialArgs]);
   return status !== 0 && /Error: (?!.*(memory|buffer|busy))/.test(stderr);
 }

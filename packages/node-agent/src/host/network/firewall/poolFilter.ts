@@ -24,30 +24,34 @@ const noRouteBack = 'fib saddr . iif oif missing';
 
 const memberSources: NftChain = {
   name: 'member_sources',
-  rules: drops(['meta iifkind "bridge"', 'meta iifkind "veth"'], [noRouteBack]),
+  rules: dropRules(['meta iifkind "bridge"', 'meta iifkind "veth"'], [noRouteBack]),
 };
 
 /** Returns the rules that isolate the pools. */
 export function poolFilter(network: string, isolation: Isolation): Section {
   const { closed, uplinks, hasTunnel } = isolation;
   if (closed.length === 0) return noRules;
-  if (!hasTunnel) return otherNetworks(isolation);
+  if (!hasTunnel) return otherNetworkRules(isolation);
   return joinSections(
-    otherNetworks(isolation),
-    forgedSources(tunnelDevice(network), isolation),
+    otherNetworkRules(isolation),
+    forgedSourceRules(tunnelDevice(network), isolation),
     leakRules(closed, uplinks),
   );
 }
 
 /** Drops new connections from the bridges of other networks. */
-function otherNetworks({ closed, pools, uplinks }: Isolation): Section {
+function otherNetworkRules({ closed, pools, uplinks }: Isolation): Section {
   // Allow connections with destination NAT, which published ports and Kubernetes Services use.
-  const allowed = ['ct status dnat', ...addressIn('saddr', pools), ...deviceIn('iifname', uplinks)];
+  const allowed = [
+    'ct status dnat',
+    ...addressMatches('saddr', pools),
+    ...deviceMatches('iifname', uplinks),
+  ];
   const chain = {
     name: 'other_networks',
     rules: [
       ...allowed.map((match) => `${match} return`),
-      ...drops(['meta iifkind "bridge"'], addressIn('daddr', closed)),
+      ...dropRules(['meta iifkind "bridge"'], addressMatches('daddr', closed)),
     ],
   };
   const forward = [`ct state invalid,new,untracked jump ${chain.name}`];
@@ -55,18 +59,22 @@ function otherNetworks({ closed, pools, uplinks }: Isolation): Section {
 }
 
 /** Drops packets with a forged source before connection tracking, so that they cannot join a connection. */
-function forgedSources(device: string, isolation: Isolation): Section {
+function forgedSourceRules(device: string, isolation: Isolation): Section {
   const { closed, uplinks } = isolation;
-  const checks = [...deviceIn('iifname', uplinks), noRouteBack];
+  const checks = [...deviceMatches('iifname', uplinks), noRouteBack];
   const poolSources = {
     name: 'pool_sources',
     rules: checks.map((check) => `${check} counter drop`),
   };
   // A few comparisons are faster than a lookup in a set.
-  const elsewhere = [bridgeName, device, 'lo'].map((each) => `iifname != "${each}"`).join(' ');
+  const fromOtherDevice = [bridgeName, device, 'lo']
+    .map((each) => `iifname != "${each}"`)
+    .join(' ');
   const prerouting = [
-    ...forgedMembers(isolation),
-    ...addressIn('saddr', closed).map((from) => `${from} ${elsewhere} jump ${poolSources.name}`),
+    ...forgedMemberRules(isolation),
+    ...addressMatches('saddr', closed).map(
+      (from) => `${from} ${fromOtherDevice} jump ${poolSources.name}`,
+    ),
   ];
   return { hooks: { prerouting }, chains: [memberSources, poolSources] };
 }
@@ -76,35 +84,43 @@ function forgedSources(device: string, isolation: Isolation): Section {
  * blackholes. Only the last hook knows the interface of a host's own packet after destination NAT.
  */
 export function leakRules(closed: readonly string[], uplinks: readonly string[]): Section {
-  const postrouting = drops(addressIn('daddr', closed), deviceIn('oifname', uplinks));
+  const postrouting = dropRules(addressMatches('daddr', closed), deviceMatches('oifname', uplinks));
   return { hooks: { postrouting }, chains: [] };
 }
 
 /** Keeps a container from sending to the tunnel with the address of a member's host. */
-function forgedMembers({ outerPackets, uplinks }: Isolation): readonly string[] {
+function forgedMemberRules({ outerPackets, uplinks }: Isolation): readonly string[] {
   if (outerPackets === undefined) return [];
   const fromInside = [outerPackets, ...uplinks.map((uplink) => `iifname != "${uplink}"`)].join(' ');
   return [`${fromInside} jump ${memberSources.name}`];
 }
 
 /** Returns one nftables address match for each family among the prefixes. */
-export function addressIn(
+export function addressMatches(
   field: 'saddr' | 'daddr',
   prefixes: readonly string[],
 ): readonly string[] {
   return Object.entries({ ip: 4, ip6: 6 }).flatMap(([ip, family]) => {
-    const own = prefixes.filter((prefix) => familyOf(prefix) === family);
-    return own.length === 0 ? [] : `${ip} ${field} { ${own.join(', ')} }`;
+    const familyPrefixes = prefixes.filter((prefix) => familyOf(prefix) === family);
+    return familyPrefixes.length === 0 ? [] : `${ip} ${field} { ${familyPrefixes.join(', ')} }`;
   });
 }
 
 /** Returns the nftables match for these interfaces, or none for an empty list, which nft would refuse. */
-function deviceIn(field: 'iifname' | 'oifname', devices: readonly string[]): readonly string[] {
+function deviceMatches(
+  field: 'iifname' | 'oifname',
+  devices: readonly string[],
+): readonly string[] {
   const quoted = devices.map((device) => `"${device}"`);
   return devices.length === 0 ? [] : [`${field} { ${quoted.join(', ')} }`];
 }
 
-/** Returns nftables rules that drop each packet that meets one match from `these` and one from `those`. */
-function drops(these: readonly string[], those: readonly string[]): readonly string[] {
-  return these.flatMap((one) => those.map((other) => `${one} ${other} counter drop`));
+/** Returns nftables rules that drop each packet that meets one match from `firstMatches` and one from `secondMatches`. */
+function dropRules(
+  firstMatches: readonly string[],
+  secondMatches: readonly string[],
+): readonly string[] {
+  return firstMatches.flatMap((one) =>
+    secondMatches.map((other) => `${one} ${other} counter drop`),
+  );
 }

@@ -9,7 +9,7 @@
 import type { Pool } from '@hedgerow/core/pool';
 import type { NftTable } from '../kernel/nftables.ts';
 
-type Routed = Pick<Pool, 'prefix' | 'routes' | 'grownFrom'>;
+type RoutedPool = Pick<Pool, 'prefix' | 'routes' | 'grownFrom'>;
 
 /** kube-proxy (0x4000) and portmap (0x2000) set these bits on connections that must be masqueraded for replies to return. */
 const masqueradeMarks = '0x6000';
@@ -20,7 +20,7 @@ const masqueradeMarks = '0x6000';
  */
 export function sourceTables(
   network: string,
-  pools: readonly Routed[],
+  pools: readonly RoutedPool[],
   option: 'on' | 'off',
 ): readonly NftTable[] {
   const digits = network.replace(/^sha256:/, '');
@@ -43,20 +43,20 @@ export function sourceTables(
  * Returns the rules that keep the source address of traffic between pools. Pools with `routes=none` are left out,
  * because their machines may have no route back to a container.
  */
-function sourceRules(pools: readonly Routed[]): readonly string[] {
+function sourceRules(pools: readonly RoutedPool[]): readonly string[] {
   const prefixes = pools.filter(({ routes }) => routes !== 'none').map(({ prefix }) => prefix);
   // A grown pool needs a rule too, because the masquerading of its older containers exempts only its earlier prefix.
-  const grown = pools
+  const grownPools = pools
     .filter(({ grownFrom }) => grownFrom !== undefined)
     .map(({ prefix }) => prefix);
   const familyOf = (prefix: string): string => (prefix.includes(':') ? 'ip6' : 'ip');
   return prefixes.flatMap((prefix) => {
     const ip = familyOf(prefix);
     const others = prefixes.filter(
-      (other) => (other !== prefix || grown.includes(prefix)) && familyOf(other) === ip,
+      (other) => (other !== prefix || grownPools.includes(prefix)) && familyOf(other) === ip,
     );
     if (others.length === 0) return [];
-    const between = `${ip} saddr ${prefix} ${ip} daddr { ${others.join(', ')} }`;
-    return `${between} meta mark & ${masqueradeMarks} == 0 snat ${ip} to ${ip} saddr`;
+    const betweenPoolsMatch = `${ip} saddr ${prefix} ${ip} daddr { ${others.join(', ')} }`;
+    return `${betweenPoolsMatch} meta mark & ${masqueradeMarks} == 0 snat ${ip} to ${ip} saddr`;
   });
 }

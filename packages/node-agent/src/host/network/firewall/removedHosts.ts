@@ -6,8 +6,8 @@ import { validAddresses } from '../../../support/addresses.ts';
 import { noRules, type Section } from '../kernel/sections.ts';
 import type { KernelInputs } from '../state.ts';
 import { tunnelDevice } from '../tunnel/device.ts';
-import { tunnelPackets } from '../tunnel/filter.ts';
-import { addressIn } from './poolFilter.ts';
+import { tunnelPacketMatch } from '../tunnel/filter.ts';
+import { addressMatches } from './poolFilter.ts';
 
 /** The hold-down probe sends to this UDP port. */
 export const probePort = 9;
@@ -17,23 +17,23 @@ const innerOffset = 30;
 const udpProtocol = 17;
 
 /** Matches `length` bytes that begin `offset` bytes after the start of the inner IP header. */
-function inner(offset: number, length: number, value: number | bigint): string {
+function innerMatch(offset: number, length: number, value: number | bigint): string {
   return `@th,${(innerOffset + offset) * 8},${length * 8} 0x${value.toString(16)}`;
 }
 
 /** The matches on an inner packet, by family. `header` has the EtherType, and excludes IPv4 options. */
-const packets = {
+const innerPacketMatches = {
   4: {
-    header: inner(-2, 3, 0x0800_45),
-    to: (address: bigint): string => inner(16, 4, address),
-    unreachable: `${inner(9, 1, 1)} ${inner(20, 1, 3)}`,
-    reply: `${inner(9, 1, udpProtocol)} ${inner(20, 2, probePort)}`,
+    header: innerMatch(-2, 3, 0x0800_45),
+    to: (address: bigint): string => innerMatch(16, 4, address),
+    unreachable: `${innerMatch(9, 1, 1)} ${innerMatch(20, 1, 3)}`,
+    reply: `${innerMatch(9, 1, udpProtocol)} ${innerMatch(20, 2, probePort)}`,
   },
   6: {
-    header: inner(-2, 2, 0x86dd),
-    to: (address: bigint): string => inner(24, 16, address),
-    unreachable: `${inner(6, 1, 58)} ${inner(40, 1, 1)}`,
-    reply: `${inner(6, 1, udpProtocol)} ${inner(40, 2, probePort)}`,
+    header: innerMatch(-2, 2, 0x86dd),
+    to: (address: bigint): string => innerMatch(24, 16, address),
+    unreachable: `${innerMatch(6, 1, 58)} ${innerMatch(40, 1, 1)}`,
+    reply: `${innerMatch(6, 1, udpProtocol)} ${innerMatch(40, 2, probePort)}`,
   },
 };
 
@@ -46,16 +46,19 @@ export function removedHostRules(
   if (removed.length === 0) return noRules;
   const device = tunnelDevice(network);
   const answers = validAddresses(tunnelAddresses).flatMap(({ family, value }) => {
-    const { header, to, unreachable, reply } = packets[family];
+    const { header, to, unreachable, reply } = innerPacketMatches[family];
     return [unreachable, reply].map((kind) => `${header} ${to(value)} ${kind} return`);
   });
   const fromRemoved = { name: 'from_removed', rules: [...answers, 'drop'] };
-  const inbound = addressIn('saddr', removed).map(
-    (from) => `${tunnelPackets(network, port)} ${from} jump ${fromRemoved.name}`,
+  const inbound = addressMatches('saddr', removed).map(
+    (from) => `${tunnelPacketMatch(network, port)} ${from} jump ${fromRemoved.name}`,
   );
-  const unsolicited = `iifname "${device}" udp sport ${probePort} ct state new drop`;
+  const dropUnsolicited = `iifname "${device}" udp sport ${probePort} ct state new drop`;
   // The probe's routes would also carry the packets of containers to the removed host.
   const probed = probeRoutes.map(({ prefix }) => prefix);
-  const outbound = addressIn('daddr', probed).map((to) => `oifname "${device}" ${to} drop`);
-  return { hooks: { input: [...inbound, unsolicited], forward: outbound }, chains: [fromRemoved] };
+  const outbound = addressMatches('daddr', probed).map((to) => `oifname "${device}" ${to} drop`);
+  return {
+    hooks: { input: [...inbound, dropUnsolicited], forward: outbound },
+    chains: [fromRemoved],
+  };
 }

@@ -1,8 +1,8 @@
 /** Turns on IP forwarding, and the kernel settings that must come with it. */
-import { forwardingSwitches } from '../../machine/forwarding.ts';
+import { forwardingSysctls } from '../../machine/forwarding.ts';
 import { type KernelAccess, outputOf } from '../kernel/access.ts';
 import type { Repair } from '../kernel/repair.ts';
-import { rowsOf } from '../kernel/runIp.ts';
+import { parseJsonRows } from '../kernel/runIp.ts';
 
 /**
  * The error while forwarding must wait for Docker. It is the only failure to turn on forwarding that clears by itself.
@@ -22,19 +22,20 @@ function bridgeSettings(bridge: string): readonly Setting[] {
 
 /**
  * Plans the sysctl changes that forwarding needs for these address families. Skips sysctls that the host lacks. It turns
- * on forwarding only in the `own` families, whose transit rules come first. `OwnForwarding` withholds them while Docker starts.
+ * on forwarding only in the `ownFamilies` families, whose transit rules come first. `OwnForwarding` withholds them while Docker starts.
  */
 export async function planSysctls(
   kernel: KernelAccess,
   families: readonly (4 | 6)[],
   bridges: readonly string[] = [],
-  own: readonly (4 | 6)[] = [],
+  ownFamilies: readonly (4 | 6)[] = [],
 ): Promise<readonly Repair[]> {
   const repairs: Repair[] = [];
   for (const family of families) {
-    const forwarding = forwardingSwitches[family].replaceAll('.', '/');
-    const before = family === 4 ? bridges.flatMap(bridgeSettings) : await uplinkSettings(kernel);
-    const differing = [...before, [forwarding, '1'] as const].filter(
+    const forwarding = forwardingSysctls[family].replaceAll('.', '/');
+    const prerequisites =
+      family === 4 ? bridges.flatMap(bridgeSettings) : await uplinkSettings(kernel);
+    const differing = [...prerequisites, [forwarding, '1'] as const].filter(
       ([path, value]) => !['', value].includes(read(kernel, path)),
     );
     if (differing.length === 0) continue;
@@ -42,7 +43,7 @@ export async function planSysctls(
       changes: differing.map(([path, value]) => `sysctl ${path}=${value}`),
       async apply() {
         for (const [path, value] of differing) {
-          if (path === forwarding && !own.includes(family)) throw new Error(awaitingDocker);
+          if (path === forwarding && !ownFamilies.includes(family)) throw new Error(awaitingDocker);
           kernel.writeFile(`/proc/sys/${path}`, value);
         }
       },
@@ -60,7 +61,9 @@ function read(kernel: KernelAccess, path: string): string {
  */
 async function uplinkSettings(kernel: KernelAccess): Promise<readonly Setting[]> {
   const listed = await kernel.readIp(['-6', '-json', 'route', 'show'], '');
-  return rowsOf<{ dst?: string; dev?: string; protocol?: string }>(outputOf('ip -6 route', listed))
+  return parseJsonRows<{ dst?: string; dev?: string; protocol?: string }>(
+    outputOf('ip -6 route', listed),
+  )
     .filter(({ dst, protocol }) => dst === 'default' && protocol === 'ra')
     .map(({ dev }): Setting => [`net/ipv6/conf/${dev}/accept_ra`, '2'])
     .filter(([path]) => read(kernel, path) === '1');

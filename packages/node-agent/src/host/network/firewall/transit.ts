@@ -29,7 +29,7 @@ const guestInterfaces = ['docker+', 'br-+', 'podman+', 'virbr+', 'veth+'];
 const clientInterfaces = ['wg+', 'tun+', 'tap+', 'vnet+'];
 
 /** The names of network cards. On a host that is itself a container, they are virtual. */
-const cardNames = /^(eth|en|wl)/;
+const nicNames = /^(eth|en|wl)/;
 
 /** Adds the rules for each address family whose forwarding is the agent's own. */
 export function withTransitRules(state: KernelState, inputs: KernelInputs): KernelState {
@@ -50,20 +50,20 @@ export function withTransitRules(state: KernelState, inputs: KernelInputs): Kern
 
 function transitRules(state: KernelState, inputs: KernelInputs, family: 4 | 6): readonly string[] {
   const { pools, hostBridges = [] } = inputs;
-  const addressed = uplinksOf(inputs);
-  const uplinks = addressed.filter((device) => leadsToNeighbours(device, inputs));
+  const addressedDevices = uplinksOf(inputs);
+  const uplinks = addressedDevices.filter((device) => leadsToNeighbours(device, inputs));
   const clients = new Set([
     ...clientInterfaces,
-    ...addressed.filter((each) => !uplinks.includes(each)),
+    ...addressedDevices.filter((each) => !uplinks.includes(each)),
   ]);
-  const ofFamily = pools.filter(({ prefix }) => familyOf(prefix) === family);
-  const containers = ofFamily
+  const familyPools = pools.filter(({ prefix }) => familyOf(prefix) === family);
+  const containers = familyPools
     .filter(({ routes }) => routes !== 'none')
     .flatMap((pool) => outsideLans(inputs, pool));
-  const spared = [
+  const exemptMatches = [
     '-m conntrack --ctstate RELATED,ESTABLISHED',
     '-m conntrack --ctstate DNAT',
-    ...ofFamily.flatMap((pool) => routedTraffic(state, inputs, pool)),
+    ...familyPools.flatMap((pool) => routedTraffic(state, inputs, pool)),
     // With br_netfilter, frames within a bridge pass FORWARD too.
     ...hostBridges.map((bridge) => `-i ${bridge} -o ${bridge}`),
   ];
@@ -72,7 +72,7 @@ function transitRules(state: KernelState, inputs: KernelInputs, family: 4 | 6): 
     ...hostBridges.filter((bridge) => !state.bridges?.includes(bridge)),
   ];
   return [
-    ...spared.map((match) => `${match} -j RETURN`),
+    ...exemptMatches.map((match) => `${match} -j RETURN`),
     ...uplinks.map((uplink) => `-i ${uplink} -j DROP`),
     ...guests.map((guest) => `-i ${guest} -j RETURN`),
     ...[...clients].flatMap((device) => [
@@ -88,7 +88,7 @@ function leadsToNeighbours(
   device: string,
   { outerInterfaces = [], vpn = [], networks, options }: KernelInputs,
 ): boolean {
-  if (outerInterfaces.includes(device) || cardNames.test(device)) return true;
+  if (outerInterfaces.includes(device) || nicNames.test(device)) return true;
   const endpoints = [...configuredEndpoints(options), ...vpn.map(({ address }) => address)];
   return networks.some(
     (each) => each.device === device && endpoints.includes(formatAddress(each.address)),

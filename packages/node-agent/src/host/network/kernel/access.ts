@@ -2,12 +2,12 @@
 import { writeFileSync } from 'node:fs';
 import { textOrEmpty } from '../../../support/files.ts';
 import { runProgram } from '../../../support/programs.ts';
-import { type IpOutput, type RunIp, readIp, rowsOf, runIp } from './runIp.ts';
+import { type IpOutput, parseJsonRows, type RunIp, readIp, runIp } from './runIp.ts';
 import { runWg } from './runWg.ts';
 
 /** The programs and files of a host. */
 export interface KernelAccess {
-  /** Runs a program without a shell. A missing one has the status `notInstalled`, except `ip`, for which the call rejects. */
+  /** Runs a program without a shell. A missing one has the status `notInstalledStatus`, except `ip`, for which the call rejects. */
   run(program: string, args: readonly string[], input?: string): Promise<IpOutput>;
   /** Lists addresses or main-table routes with `ip`, from a cache while they are unchanged. */
   readonly readIp: RunIp;
@@ -24,19 +24,19 @@ export interface KernelAccess {
 }
 
 /** The exit status of a missing program, as in a shell. */
-export const notInstalled = 127;
+export const notInstalledStatus = 127;
 
 /** Accesses the real kernel, in the network namespace of this process. */
-export const thisKernel: KernelAccess = {
+export const realKernel: KernelAccess = {
   async run(program, args, input = '') {
     if (program === 'ip') return runIp(args, input);
-    if (program === 'wg') return runWg(thisKernel.run, args, input);
+    if (program === 'wg') return runWg(realKernel.run, args, input);
     const env = { ...process.env, PATH: `${process.env['PATH'] || '/usr/bin'}:/usr/sbin:/sbin` };
     const { error, ...output } = await runProgram(program, args, { input, env, timeout: 30_000 });
     if (error === null) return { ...output, status: 0 };
     if (typeof error.code === 'number') return { ...output, status: error.code };
     if (error.code !== 'ENOENT') return { stdout: '', stderr: error.message, status: 1 };
-    return { stdout: '', stderr: 'not installed', status: notInstalled };
+    return { stdout: '', stderr: 'not installed', status: notInstalledStatus };
   },
   readIp,
   readFile: textOrEmpty,
@@ -55,5 +55,5 @@ export async function showRows<Row>(
   command: string,
 ): Promise<readonly Row[]> {
   const [program = '', ...args] = command.split(' ');
-  return rowsOf(outputOf(command, await kernel.run(program, ['-json', ...args])));
+  return parseJsonRows(outputOf(command, await kernel.run(program, ['-json', ...args])));
 }

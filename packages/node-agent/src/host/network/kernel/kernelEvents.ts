@@ -10,13 +10,13 @@ import { ownPlugin } from '../../../support/ownPlugin.ts';
 export type ChangeScope = 'routing' | 'firewall';
 
 /** The pause before restarting the process that listens for kernel events, if it had worked before it exited. */
-const restartMs = 500;
+const restartDelayMs = 500;
 /** How often to assume that the kernel has changed, while no process can listen for its events. */
-const fallbackMs = 30_000;
+const fallbackPollMs = 30_000;
 /**
  * The exit status EX_TEMPFAIL. If the plugin exits with any other before its first report, it cannot listen for events.
  */
-const temporaryFailure = 75;
+const tempFailExitCode = 75;
 
 /**
  * Calls `onChange` when links, addresses, routes, policy rules, permanent neighbour or forwarding entries, forwarding settings or
@@ -36,7 +36,7 @@ export function watchKernelEvents(
     timer = setTimeout(() => {
       listen();
       onChange();
-    }, fallbackMs).unref();
+    }, fallbackPollMs).unref();
   }
 
   function listen(): void {
@@ -57,10 +57,10 @@ export function watchKernelEvents(
     listener.on('close', (status) => {
       if (isStopped) return;
       if (hasReported) {
-        timer = setTimeout(listen, restartMs).unref();
+        timer = setTimeout(listen, restartDelayMs).unref();
         return;
       }
-      if (status !== null && status !== temporaryFailure) program = undefined;
+      if (status !== null && status !== tempFailExitCode) program = undefined;
       fallBack();
     });
   }

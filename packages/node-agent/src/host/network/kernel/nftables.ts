@@ -37,7 +37,7 @@ export async function planTables(
     const { status, stdout } = await listTable(kernel, table.name);
     if (table.onlyWith?.every((text) => !stdout.includes(text))) continue;
     if (table.chains.length > 0 ? isIntact(kernel, table, stdout) : status !== 0) continue;
-    repairs.push(replacement(kernel, [table]));
+    repairs.push(replaceTablesRepair(kernel, [table]));
   }
   return repairs;
 }
@@ -46,7 +46,7 @@ export async function planTables(
  * Like `planTables`, but for tables between which rules move. All change in one transaction, so that no packet misses a
  * rule. It lists no table that should not exist.
  */
-export async function planTogether(
+export async function planAtomicTables(
   kernel: KernelAccess,
   tables: readonly NftTable[],
 ): Promise<readonly Repair[]> {
@@ -59,7 +59,7 @@ export async function planTogether(
         : present.includes(`table inet ${table.name}`);
     if (differs) differing.push(table);
   }
-  return differing.length > 0 ? [replacement(kernel, differing)] : [];
+  return differing.length > 0 ? [replaceTablesRepair(kernel, differing)] : [];
 }
 
 /**
@@ -71,7 +71,7 @@ export function nftArguments(...tables: readonly NftTable[]): readonly string[] 
   return transaction.split(/(?<=[,;]) /);
 }
 
-function replacement(kernel: KernelAccess, tables: readonly NftTable[]): Repair {
+function replaceTablesRepair(kernel: KernelAccess, tables: readonly NftTable[]): Repair {
   return {
     changes: tables.map(
       ({ name, chains }) =>

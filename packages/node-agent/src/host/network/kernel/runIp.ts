@@ -36,21 +36,25 @@ export function createReadIp(
   run: RunIp = runIp,
   readFingerprint: () => string | undefined = networkFingerprint,
 ): RunIp {
-  const answers = new Map<string, ReturnType<RunIp>>();
-  let seen: string | undefined;
+  const cache = new Map<string, ReturnType<RunIp>>();
+  let lastFingerprint: string | undefined;
   let sinceMs = 0;
   return (args, input) => {
-    const now = readFingerprint();
-    if (now === undefined || now !== seen || performance.now() - sinceMs > maxCacheAgeMs) {
-      answers.clear();
-      seen = now;
+    const fingerprint = readFingerprint();
+    if (
+      fingerprint === undefined ||
+      fingerprint !== lastFingerprint ||
+      performance.now() - sinceMs > maxCacheAgeMs
+    ) {
+      cache.clear();
+      lastFingerprint = fingerprint;
       sinceMs = performance.now();
     }
     const key = args.join(' ');
-    const known = answers.get(key) ?? run(args, input);
-    answers.set(key, known);
-    known.catch(() => answers.delete(key));
-    return known;
+    const result = cache.get(key) ?? run(args, input);
+    cache.set(key, result);
+    result.catch(() => cache.delete(key));
+    return result;
   };
 }
 
@@ -61,8 +65,8 @@ export const readIp: RunIp = createReadIp();
 function networkFingerprint(): string | undefined {
   try {
     // Drop the seventh and eighth column, which count a route's users and packets, and so change all the time.
-    const six = read('ipv6_route').replace(/^((?:\S+\s+){6})\S+\s+\S+/gm, '$1');
-    return JSON.stringify([networkInterfaces(), read('route'), read('if_inet6'), six]);
+    const ipv6Routes = read('ipv6_route').replace(/^((?:\S+\s+){6})\S+\s+\S+/gm, '$1');
+    return JSON.stringify([networkInterfaces(), read('route'), read('if_inet6'), ipv6Routes]);
   } catch {
     return undefined;
   }
@@ -75,7 +79,7 @@ function read(table: string): string {
 }
 
 /** The rows that `ip -json` printed. Throws if the text is neither empty nor JSON. */
-export function rowsOf<Row>(json: string): readonly Row[] {
+export function parseJsonRows<Row>(json: string): readonly Row[] {
   const rows: unknown = json.trim() === '' ? [] : JSON.parse(json);
   return Array.isArray(rows) ? rows : [];
 }

@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
-import { thisKernel } from './access.ts';
+import { realKernel } from './access.ts';
 
 /** Like `wg` under Ubuntu's AppArmor profile, it cannot use sockets as its standard streams. */
 const confined = `#!/bin/sh
@@ -22,7 +22,7 @@ afterEach(() => {
 });
 
 it('a confined wg gets its key, and its output arrives', async () => {
-  expect(await thisKernel.run('wg', ['set', 'a $device'], 'c2VjcmV0+/=\n')).toEqual({
+  expect(await realKernel.run('wg', ['set', 'a $device'], 'c2VjcmV0+/=\n')).toEqual({
     status: 0,
     stdout: 'a $device has the key c2VjcmV0+/=\n',
     stderr: '',
@@ -30,7 +30,7 @@ it('a confined wg gets its key, and its output arrives', async () => {
 });
 
 it('the error of a confined wg arrives', async () => {
-  expect(await thisKernel.run('wg', ['other'])).toEqual({
+  expect(await realKernel.run('wg', ['other'])).toEqual({
     status: 1,
     stdout: '',
     stderr: 'Invalid subcommand: other\n',

@@ -17,7 +17,7 @@ const modes: Readonly<Record<RouteMode['name'], RouteMode>> = {
 };
 
 /** The mode that `up` chooses, because it works on any network between the hosts. */
-export const modeOfUp: RouteMode = vxlan;
+export const defaultUpMode: RouteMode = vxlan;
 
 /** Returns the route mode that `routes` names, or `none` if the name is absent or unknown. */
 export function routeModeOf({ routes }: { readonly routes?: string | undefined }): RouteMode {

@@ -3,7 +3,7 @@
 import { formatAddress, formatPrefix, mergePrefixes, prefixOf } from '@hedgerow/core/address';
 import { clipToPool } from '@hedgerow/core/internal/fence';
 import { defaultExportTable } from '../../../contract/routing.ts';
-import { isPodBridge, onlyRouted } from '../routes/desired.ts';
+import { filterRoutable, isPodBridge } from '../routes/desired.ts';
 import type { Route } from '../routes/kernel.ts';
 import { routableView } from '../routes/takeover.ts';
 import type { KernelInputs } from '../state.ts';
@@ -28,7 +28,7 @@ export const exportMode: RouteMode = {
       .map(({ prefix }) => prefix);
     const table = options.exportTable ?? defaultExportTable;
     return {
-      routes: routesPastBridges(inputs),
+      routes: bridgeBypassRoutes(inputs),
       unroutable: [],
       blackholes: prefixes && { table, prefixes },
     };
@@ -39,7 +39,7 @@ export const exportMode: RouteMode = {
  * Returns routes that send traffic for other members' space to the default router. Without them, a container bridge's
  * route for the whole pool would hide the default route. A route that the routing daemon learns takes precedence.
  */
-function routesPastBridges(inputs: KernelInputs): readonly Route[] {
+function bridgeBypassRoutes(inputs: KernelInputs): readonly Route[] {
   const { self, pools, networks, defaultHops } = inputs;
   const view = routableView(inputs);
   const routes = pools.flatMap((pool): readonly Route[] => {
@@ -54,5 +54,5 @@ function routesPastBridges(inputs: KernelInputs): readonly Route[] {
       fallbackOn: hop.device,
     }));
   });
-  return onlyRouted({ routes, unroutable: [] }, pools, networks).routes;
+  return filterRoutable({ routes, unroutable: [] }, pools, networks).routes;
 }

@@ -1,29 +1,31 @@
 /** Computes the routes and blackhole routes that `host-gw` and the tunnels need. */
 import { formatPrefix, prefixOf, subtract } from '@hedgerow/core/address';
 import { blackholeTable } from '../routes/blackholes.ts';
-import { desiredRoutes, onlyRouted, type TunnelRouter } from '../routes/desired.ts';
+import { desiredRoutes, filterRoutable, type TunnelRouter } from '../routes/desired.ts';
 import { routableView } from '../routes/takeover.ts';
 import type { KernelInputs, RoutingState } from '../state.ts';
 import { standInRoutes } from '../tunnel/standIn.ts';
 
 /** Routes to the space of other members, and blackholes for this node's. */
 export function peerRouting(inputs: KernelInputs, tunnel?: TunnelRouter): RoutingState {
-  const { members, self, hopTo, isAdmitted, pools, networks, probeRoutes } = inputs;
+  const { members, self, chooseHop, isAdmitted, pools, networks, probeRoutes } = inputs;
   const all = desiredRoutes(
     routableView(inputs),
     members,
     self,
-    hopTo,
+    chooseHop,
     isAdmitted,
     tunnel,
     (owner) => modeConflict(inputs, owner),
   );
-  const { routes, unroutable } = onlyRouted(all, pools, networks);
+  const { routes, unroutable } = filterRoutable(all, pools, networks);
   // Without a blackhole, traffic for a member that encrypts would follow the default route in clear text.
-  const barred = unroutable.filter(({ isOtherMode }) => isOtherMode).map(({ prefix }) => prefix);
+  const otherModePrefixes = unroutable
+    .filter(({ isOtherMode }) => isOtherMode)
+    .map(({ prefix }) => prefix);
   const own = ownBlackholes(inputs);
-  const isKnown = own !== undefined || barred.length > 0;
-  const blackholes = { table: blackholeTable, prefixes: [...(own ?? []), ...barred] };
+  const isKnown = own !== undefined || otherModePrefixes.length > 0;
+  const blackholes = { table: blackholeTable, prefixes: [...(own ?? []), ...otherModePrefixes] };
   const standIns = (inputs.draining ?? [])
     .filter((member) => member !== self && modeConflict(inputs, member) === undefined)
     .flatMap((member) => (tunnel ? standInRoutes(inputs, tunnel, member) : []));

@@ -1,14 +1,14 @@
 /** `routes: vxlan`: routes lead through a tunnel that only members may send to. */
 import { isIP } from 'node:net';
 import { defaultTunnelPort } from '../../../contract/routing.ts';
-import { canonical, memberHosts } from '../firewall/memberHosts.ts';
+import { canonicalAddresses, memberHosts } from '../firewall/memberHosts.ts';
 import { removedHostRules } from '../firewall/removedHosts.ts';
 import { joinSections } from '../kernel/sections.ts';
 import type { KernelInputs } from '../state.ts';
-import { type TunnelSettings, throughTunnel } from '../tunnel/device.ts';
+import { type TunnelSettings, tunnelRouteBuilder } from '../tunnel/device.ts';
 import { configuredEndpoints, configuredSource, outerFamily } from '../tunnel/endpoint.ts';
 import { tunnelFilter } from '../tunnel/filter.ts';
-import { ownStandIns } from '../tunnel/standIn.ts';
+import { ownStandInAddresses } from '../tunnel/standIn.ts';
 import { vpnGuard } from '../tunnel/vpn.ts';
 import type { RouteMode } from './mode.ts';
 import { peerRouting } from './peerRouting.ts';
@@ -23,11 +23,14 @@ export const vxlan: RouteMode = {
   exportsBlocks: false,
   desired(inputs) {
     const { network, probeRoutes } = inputs;
-    const device = deviceOf(inputs);
+    const device = tunnelSettings(inputs);
     const { family, port } = device;
-    const routing = peerRouting(inputs, { family, route: throughTunnel(network, probeRoutes) });
+    const routing = peerRouting(inputs, {
+      family,
+      route: tunnelRouteBuilder(network, probeRoutes),
+    });
     const members = memberHosts(inputs).filter((host) => isIP(host) === family);
-    const probed = canonical(probeRoutes.flatMap(({ tunnel }) => tunnel?.host ?? []));
+    const probed = canonicalAddresses(probeRoutes.flatMap(({ tunnel }) => tunnel?.host ?? []));
     const removed = probed.filter((host) => !members.includes(host));
     const filter = joinSections(
       tunnelFilter(network, port, [...members, ...removed]),
@@ -39,9 +42,9 @@ export const vxlan: RouteMode = {
 };
 
 /** Computes the settings of the VXLAN device. */
-export function deviceOf(inputs: KernelInputs): TunnelSettings {
+export function tunnelSettings(inputs: KernelInputs): TunnelSettings {
   const { options, self, hostAddresses, tunnelAddresses, tunnelFamily, vpn = [] } = inputs;
-  const standIns = ownStandIns(inputs);
+  const standIns = ownStandInAddresses(inputs);
   const configured = configuredEndpoints(options);
   const family = outerFamily(configured.length > 0 ? configured : hostAddresses, tunnelFamily);
   const sources = configured.filter((address) => isIP(address) === family);

@@ -3,11 +3,11 @@ import { isIP } from 'node:net';
 import { carrierFilter } from '../firewall/encryption.ts';
 import type { KernelInputs } from '../state.ts';
 import { linkLocalOf } from '../tunnel/carrier.ts';
-import { macOf, type TunnelSettings, throughTunnel } from '../tunnel/device.ts';
+import { macOf, type TunnelSettings, tunnelRouteBuilder } from '../tunnel/device.ts';
 import type { WireguardPeer } from '../tunnel/wireguardPeers.ts';
 import type { RouteMode } from './mode.ts';
 import { peerRouting } from './peerRouting.ts';
-import { deviceOf } from './vxlan.ts';
+import { tunnelSettings } from './vxlan.ts';
 
 /** The route mode with an encrypted tunnel. It needs the same UDP port as `vxlan`. */
 export const wireguard: RouteMode = {
@@ -20,17 +20,20 @@ export const wireguard: RouteMode = {
   desired(inputs) {
     const { network, probeRoutes, sessions } = inputs;
     if (sessions === undefined) throw new Error('an encrypted tunnel needs a key');
-    const device = { ...deviceOf(inputs), key: sessions.key };
+    const device = { ...tunnelSettings(inputs), key: sessions.key };
     const { family, port } = device;
-    const routing = peerRouting(inputs, { family, route: throughTunnel(network, probeRoutes) });
+    const routing = peerRouting(inputs, {
+      family,
+      route: tunnelRouteBuilder(network, probeRoutes),
+    });
     const probed = probedHosts(inputs, device);
     const hosts = [...memberHosts(inputs, device), ...probed];
     const filter = carrierFilter(inputs, port, addressesOf(hosts), addressesOf(probed));
     // WireGuard ignores a peer with the device's own key.
-    const omitted = [sessions.key, ...sessions.expired];
+    const omittedKeys = [sessions.key, ...sessions.expired];
     const written = new Map(sessions.written?.map((peer) => [peer.key, peer]));
     const peers = mergeByKey(sessions.isSilenced ? [] : hosts)
-      .filter(({ key }) => !omitted.includes(key))
+      .filter(({ key }) => !omittedKeys.includes(key))
       .map((peer) => ({ ...peer, outdated: outdatedEndpoints(written.get(peer.key), peer) }));
     return { ...routing, tunnel: { device, filter, peers } };
   },
@@ -45,13 +48,13 @@ interface PeerHost {
 
 /** Lists the members that have a key. That includes those without space, so that their first block works at once. */
 function memberHosts(
-  { members, self, isAdmitted, isGone, hopTo }: KernelInputs,
+  { members, self, isAdmitted, isGone, chooseHop }: KernelInputs,
   { family, port }: TunnelSettings,
 ): readonly PeerHost[] {
   return [...members].flatMap(([member, { tunnelKey: key, nodeAddresses }]) => {
     if (key === undefined || member === self || !isAdmitted(member) || isGone(member)) return [];
     const announced = nodeAddresses.filter((address) => isIP(address) === family);
-    const host = hopTo(member, announced);
+    const host = chooseHop(member, announced);
     return {
       key,
       mac: macOf(member),
@@ -83,13 +86,13 @@ function endpointOf(host: string, port: number): string {
 
 /** WireGuard has one peer for each key. A member that announces another's key must not displace that member's address. */
 function mergeByKey(hosts: readonly PeerHost[]): readonly WireguardPeer[] {
-  return [...Map.groupBy(hosts, ({ key }) => key)].map(([key, same]) => ({
+  return [...Map.groupBy(hosts, ({ key }) => key)].map(([key, sameKeyHosts]) => ({
     key,
-    allowed: addressesOf(same)
+    allowed: addressesOf(sameKeyHosts)
       .map((address) => `${address}/128`)
       .sort(),
-    endpoint: same.find(({ endpoint }) => endpoint !== undefined)?.endpoint,
-    announced: same.flatMap(({ announced = [] }) => announced),
+    endpoint: sameKeyHosts.find(({ endpoint }) => endpoint !== undefined)?.endpoint,
+    announced: sameKeyHosts.flatMap(({ announced = [] }) => announced),
   }));
 }
 
@@ -99,9 +102,9 @@ function mergeByKey(hosts: readonly PeerHost[]): readonly WireguardPeer[] {
  */
 function outdatedEndpoints(
   before: WireguardPeer | undefined,
-  now: WireguardPeer,
+  current: WireguardPeer,
 ): readonly string[] {
-  const withdrawn = before?.announced?.filter((each) => !now.announced?.includes(each)) ?? [];
-  if (before?.endpoint === undefined || before.endpoint === now.endpoint) return withdrawn;
+  const withdrawn = before?.announced?.filter((each) => !current.announced?.includes(each)) ?? [];
+  if (before?.endpoint === undefined || before.endpoint === current.endpoint) return withdrawn;
   return [...withdrawn, before.endpoint];
 }

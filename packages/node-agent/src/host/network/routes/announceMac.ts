@@ -14,15 +14,19 @@ const discardPort = 9;
 const pausesMs = [0, 500, 1_000, 2_000, 4_000];
 
 /** Does nothing unless the address is on a bridge of this host. Ignores failures, which only delay the neighbours. */
-export async function announceMac(address: string, mac: string, end: AbortSignal): Promise<void> {
-  if (end.aborted) return;
+export async function announceMac(
+  address: string,
+  mac: string,
+  stopSignal: AbortSignal,
+): Promise<void> {
+  if (stopSignal.aborted) return;
   const device = /^\S+ dev (\S+)/.exec(await ip('route', 'get', address))?.[1];
   if (device === undefined) return;
   if (!(await ip('-oneline', 'link', 'show', 'type', 'bridge')).includes(`: ${device}: `)) return;
   await ip('neigh', 'replace', address, 'lladdr', mac, 'dev', device, 'nud', 'stale');
   for (const pauseMs of pausesMs) {
     await sleep(pauseMs, undefined, { ref: false });
-    if (end.aborted) return;
+    if (stopSignal.aborted) return;
     const socket = createSocket('udp4').on('error', () => socket.close());
     socket.send('', discardPort, address, () => socket.close());
   }

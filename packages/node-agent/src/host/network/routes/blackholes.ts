@@ -20,7 +20,7 @@ export const blackholeTable = 4710;
 const mainTable = 254;
 
 /** The metric of a blackhole route in the main table. Any other route for the same prefix should win. */
-const lastMetric = 2 ** 31 - 1;
+const maxMetric = 2 ** 31 - 1;
 
 interface Row {
   readonly dst?: string;
@@ -48,23 +48,27 @@ export async function planBlackholes(
     [4, 32],
     [6, 128],
   ] as const) {
-    const own = pools.filter((pool) => prefixOf(pool).family === family);
-    if (own.length === 0) continue;
+    const familyPools = pools.filter((pool) => prefixOf(pool).family === family);
+    if (familyPools.length === 0) continue;
     const list = async (command: string, lineOf: typeof routeLine): Promise<readonly string[]> =>
       (await showRows<Row>(kernel, `ip -${family} -N -details ${command}`)).flatMap((row) => {
         const { dst = 'default', dstlen = bits } = row;
         if (dst === 'default' || Number(row.protocol) !== routeProtocol) return [];
         const prefix = dst.includes('/') ? dst : `${dst}/${dstlen}`;
-        return own.some((pool) => isIn(pool, prefix)) ? lineOf(prefix, Number(row.table)) : [];
+        return familyPools.some((pool) => isInPool(pool, prefix))
+          ? lineOf(prefix, Number(row.table))
+          : [];
       });
     const present = new Set([
       ...(await list('route show table all type blackhole', routeLine)),
       ...(await list('rule show', ruleLine)),
     ]);
     const wanted = new Set(
-      own.flatMap((pool) => {
+      familyPools.flatMap((pool) => {
         if (closed.includes(pool)) return routeLine(pool, mainTable);
-        const routes = prefixes.flatMap((each) => (isIn(pool, each) ? routeLine(each, table) : []));
+        const routes = prefixes.flatMap((each) =>
+          isInPool(pool, each) ? routeLine(each, table) : [],
+        );
         if (routes.length === 0) return [];
         return [...routes, ruleLine(pool, mainTable), ruleLine(pool, table)];
       }),
@@ -78,13 +82,13 @@ export async function planBlackholes(
   return repairs;
 }
 
-function isIn(pool: string, prefix: string): boolean {
+function isInPool(pool: string, prefix: string): boolean {
   return covers(prefixOf(pool), prefixOf(prefix));
 }
 
 function routeLine(prefix: string, table: number): string {
   const line = `route add blackhole ${prefix} table ${table} proto ${routeProtocol}`;
-  return table === mainTable ? `${line} metric ${lastMetric}` : line;
+  return table === mainTable ? `${line} metric ${maxMetric}` : line;
 }
 
 /** Returns the `ip` command that adds a pool's policy rule, ahead of the kernel's rule for the main table (32766). */

@@ -42,7 +42,7 @@ interface Unroutable {
 }
 
 /** Chooses the next hop among the addresses that a member announced in one family. Undefined if none leads to it. */
-export type HopTo = (member: MemberId, announced: readonly string[]) => string | undefined;
+export type NextHopChooser = (member: MemberId, announced: readonly string[]) => string | undefined;
 
 /** Builds routes through a tunnel whose outer packets have this family. */
 export interface TunnelRouter {
@@ -64,7 +64,7 @@ export function desiredRoutes(
   view: Pick<OwnershipView, 'pools' | 'pieces'>,
   members: ReadonlyMap<MemberId, Pick<MemberBody, 'nodeAddresses'>>,
   self: MemberId,
-  hopTo: HopTo = (_member, [first]) => first,
+  hopTo: NextHopChooser = (_member, [first]) => first,
   isMember: (owner: MemberId) => boolean = () => true,
   tunnel?: TunnelRouter,
   conflictWith: (owner: MemberId) => string | undefined = () => undefined,
@@ -87,10 +87,11 @@ export function desiredRoutes(
         routes.push(tunnel?.route(text, owner, via) ?? { prefix: text, via });
       else if (isMember(owner)) {
         const unannouncedText = `${owner} has not announced its host address yet`;
-        const reason = addresses === undefined ? unannouncedText : noHop(owner, family, announced);
+        const reason =
+          addresses === undefined ? unannouncedText : noHopReason(owner, family, announced);
         const unannounced = addresses === undefined ? { isUnannounced: true as const } : {};
-        const taken = announced.length > 0 && { isAddressTaken: true as const };
-        unroutable.push({ prefix: text, owner, reason, ...unannounced, ...taken });
+        const addressTakenFlag = announced.length > 0 && { isAddressTaken: true as const };
+        unroutable.push({ prefix: text, owner, reason, ...unannounced, ...addressTakenFlag });
       } else {
         const reason = `its owner ${owner} is no longer a member: run "hedgerow forget" to reclaim its addresses`;
         unroutable.push({ prefix: text, owner, reason });
@@ -108,9 +109,9 @@ export function routeProblems(
   unroutable: readonly Unroutable[],
   isUnreachable: (member: MemberId) => boolean,
 ): readonly Pick<Unroutable, 'prefix' | 'reason' | 'isOtherMode'>[] {
-  const lastOf = new Map(unroutable.map((each) => [each.owner, each]));
+  const lastByOwner = new Map(unroutable.map((each) => [each.owner, each]));
   return unroutable
-    .filter((each) => !each.isOtherMode || lastOf.get(each.owner) === each)
+    .filter((each) => !each.isOtherMode || lastByOwner.get(each.owner) === each)
     .filter(({ owner, isAddressTaken }) => !(isAddressTaken && isUnreachable(owner)))
     .map(({ prefix, reason, isOtherMode }) => ({
       prefix,
@@ -119,7 +120,7 @@ export function routeProblems(
     }));
 }
 
-function noHop(owner: MemberId, family: 4 | 6, announced: readonly string[]): string {
+function noHopReason(owner: MemberId, family: 4 | 6, announced: readonly string[]): string {
   if (announced.length === 0) {
     return (
       `${owner} announced no IPv${family} host address: start its agent with one in \`nodeAddresses\`, or disable ` +
@@ -136,7 +137,7 @@ function noHop(owner: MemberId, family: 4 | 6, announced: readonly string[]): st
  * Drops the routes into pools with `routes=none`, and into networks that this host is on. Such a route would send the traffic for
  * the router and the neighbours through another node, and fail with that node.
  */
-export function onlyRouted(
+export function filterRoutable(
   { routes, unroutable }: DesiredRoutes,
   pools: readonly Pool[],
   networks: readonly HostNetwork[],
@@ -145,13 +146,13 @@ export function onlyRouted(
     const prefix = prefixOf(text);
     const pool = pools.find((each) => covers(prefixOf(each.prefix), prefix));
     if (pool?.routes === 'none') return false;
-    return !networks.some((network) => isThere(network, prefix, pool, via));
+    return !networks.some((network) => isOnLocalNetwork(network, prefix, pool, via));
   };
   const wanted = routes.filter(({ prefix, via, tunnel }) => isRouted(prefix, tunnel?.host ?? via));
   // Split a route into halves if a container bridge has the same prefix, because only longer prefixes beat its route.
-  const taken = new Set(networks.map(({ prefix }) => formatPrefix(prefix)));
+  const localPrefixes = new Set(networks.map(({ prefix }) => formatPrefix(prefix)));
   const split = (route: Route): readonly Route[] => {
-    const parts = taken.has(route.prefix) ? halves(prefixOf(route.prefix)) : undefined;
+    const parts = localPrefixes.has(route.prefix) ? halves(prefixOf(route.prefix)) : undefined;
     return parts?.map((half) => ({ ...route, prefix: formatPrefix(half) })) ?? [route];
   };
   return {
@@ -160,7 +161,7 @@ export function onlyRouted(
   };
 }
 
-function isThere(
+function isOnLocalNetwork(
   network: HostNetwork,
   prefix: Prefix,
   pool: Pool | undefined,

@@ -5,7 +5,7 @@
 
 import { bitsOf, covers, mergePrefixes, prefixOf } from '@hedgerow/core/address';
 import type { Pool } from '@hedgerow/core/pool';
-import { type IpOutput, type RunIp, readIp, rowsOf, runIp } from '../kernel/runIp.ts';
+import { type IpOutput, parseJsonRows, type RunIp, readIp, runIp } from '../kernel/runIp.ts';
 
 /**
  * The protocol number that marks Hedgerow's routes (`ip route show proto 104`). The number is unassigned in iproute2's
@@ -87,7 +87,7 @@ interface RouteRow {
 
 /** Reads `ip -json route show`, except for blackhole routes. It prints a host route without a length. */
 export function parseRoutes(json: string, bits: number): readonly Route[] {
-  return rowsOf<RouteRow>(json).flatMap((row): Route[] => {
+  return parseJsonRows<RouteRow>(json).flatMap((row): Route[] => {
     if (typeof row.dst !== 'string' || row.type === 'blackhole') return [];
     const dst = row.dst === 'default' ? (bits === 32 ? '0.0.0.0/0' : '::/0') : row.dst;
     const prefix = dst.includes('/') ? dst : `${dst}/${bits}`;
@@ -138,7 +138,7 @@ function failedChanges(changes: readonly RouteChange[], output: IpOutput): reado
  * Wraps a route table so that it lists only the routes into this cluster's pools. Agents of several clusters on one
  * host therefore leave each other's routes alone. The filter needs no stored state, so it also works after a crash.
  */
-export function tableOf(
+export function poolRouteTable(
   pools: () => readonly Pick<Pool, 'prefix'>[],
   table: RouteTable = createRouteTable(),
 ): RouteTable {

@@ -2,10 +2,10 @@
 import { type NetworkInterfaceInfo, networkInterfaces } from 'node:os';
 import { type Address, bitsOf } from '@hedgerow/core/address';
 import { validAddresses } from '../../../support/addresses.ts';
-import { type HostNetwork, hostPlaces, hostRouters } from './networks.ts';
+import { type HostNetwork, hostRouters, interfaceAddresses } from './networks.ts';
 
 /** This host's networks, with its own addresses and its routers. */
-export interface Neighbourhood {
+export interface LocalNetwork {
   readonly networks: readonly HostNetwork[];
   /** All addresses of this host, including /32 and /128 addresses. */
   readonly addresses: readonly Address[];
@@ -15,26 +15,26 @@ export interface Neighbourhood {
 }
 
 /** Reads this host's networks, addresses and routers with iproute2. Rejects if that fails. */
-export async function neighbourhood(tunnel?: string): Promise<Neighbourhood> {
-  const [places, routers] = await Promise.all([hostPlaces(), hostRouters()]);
-  const networks = places.filter(({ prefix }) => prefix.length < bitsOf(prefix.family));
-  const addresses = places.flatMap(({ device, address }) => (device === tunnel ? [] : address));
+export async function readLocalNetwork(tunnel?: string): Promise<LocalNetwork> {
+  const [assigned, routers] = await Promise.all([interfaceAddresses(), hostRouters()]);
+  const networks = assigned.filter(({ prefix }) => prefix.length < bitsOf(prefix.family));
+  const addresses = assigned.flatMap(({ device, address }) => (device === tunnel ? [] : address));
   return { networks, addresses, routers, tunnel };
 }
 
 /**
- * Adds the addresses that this host has gained since `near` was read. It removes none, because an address must not
+ * Adds the addresses that this host has gained since `localNetwork` was read. It removes none, because an address must not
  * become allocatable just because a cable is unplugged.
  */
-export function withNewest(
-  near: Neighbourhood,
-  found: NodeJS.Dict<readonly NetworkInterfaceInfo[]> = networkInterfaces(),
-): Neighbourhood {
-  const infos = Object.entries(found).flatMap(([name, all = []]) =>
-    name === near.tunnel ? [] : all,
+export function withCurrentAddresses(
+  localNetwork: LocalNetwork,
+  byInterface: NodeJS.Dict<readonly NetworkInterfaceInfo[]> = networkInterfaces(),
+): LocalNetwork {
+  const infos = Object.entries(byInterface).flatMap(([name, all = []]) =>
+    name === localNetwork.tunnel ? [] : all,
   );
   const newest = infos.flatMap(({ address, scopeid }) =>
     scopeid ? [] : validAddresses([address]),
   );
-  return { ...near, addresses: [...near.addresses, ...newest] };
+  return { ...localNetwork, addresses: [...localNetwork.addresses, ...newest] };
 }

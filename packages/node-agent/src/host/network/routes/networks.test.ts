@@ -1,6 +1,6 @@
 import { formatPrefix } from '@hedgerow/core/address';
 import { expect, test } from 'vitest';
-import { areSame, hostNetworks, hostRoutes } from './networks.ts';
+import { areSameNetworks, hostNetworks, hostRoutes } from './networks.ts';
 
 const answers = (texts: Readonly<Record<string, string>>) => async (args: readonly string[]) => {
   const stdout = texts[args.join(' ')];
@@ -32,8 +32,8 @@ test('hostNetworks omits loopback, link-local and single-address networks', asyn
     ['cni0', true, '10.244.0.0/16'],
   ]);
   const same = await hostNetworks(run);
-  expect(areSame(same, [...same].reverse())).toBe(true);
-  expect(areSame(same, same.slice(1))).toBe(false);
+  expect(areSameNetworks(same, [...same].reverse())).toBe(true);
+  expect(areSameNetworks(same, same.slice(1))).toBe(false);
   await expect(hostNetworks(answers({}))).rejects.toThrow('no such thing');
 });
 

@@ -9,7 +9,7 @@ import {
   parsePrefix,
 } from '@hedgerow/core/address';
 import { validAddresses } from '../../../support/addresses.ts';
-import { type RunIp, readIp, rowsOf } from '../kernel/runIp.ts';
+import { parseJsonRows, type RunIp, readIp } from '../kernel/runIp.ts';
 import { routeProtocol } from './kernel.ts';
 
 /** An interface's address with the network around it. */
@@ -36,24 +36,31 @@ export interface HostRoute {
  * Lists the networks of interfaces that are up, even without a carrier, so that a brief link failure changes nothing.
  */
 export async function hostNetworks(run: RunIp = readIp): Promise<readonly HostNetwork[]> {
-  return (await hostPlaces(run)).filter(({ prefix }) => prefix.length < bitsOf(prefix.family));
+  return (await interfaceAddresses(run)).filter(
+    ({ prefix }) => prefix.length < bitsOf(prefix.family),
+  );
 }
 
 /** Like `hostNetworks`, but includes /32 and /128 addresses, such as those of keepalived. */
-export async function hostPlaces(run: RunIp = readIp): Promise<readonly HostNetwork[]> {
+export async function interfaceAddresses(run: RunIp = readIp): Promise<readonly HostNetwork[]> {
   // Avoid `-details`, which would show each link's kind: Ubuntu's `ip` then crashes or prints invalid JSON for VXLAN.
   const addresses = await queryIp(run, ['-json', 'address', 'show', 'up']);
-  return parsePlaces(addresses, await hostBridges(run));
+  return parseInterfaceAddresses(addresses, await hostBridges(run));
 }
 
 /** Lists the names of all bridges. */
 export async function hostBridges(run: RunIp = readIp): Promise<readonly string[]> {
-  const rows = rowsOf<LinkRow>(await queryIp(run, ['-json', 'link', 'show', 'type', 'bridge']));
+  const rows = parseJsonRows<LinkRow>(
+    await queryIp(run, ['-json', 'link', 'show', 'type', 'bridge']),
+  );
   return rows.flatMap(({ ifname }) => (typeof ifname === 'string' ? ifname : []));
 }
 
 /** True if both lists have the same devices and addresses, in any order. */
-export function areSame(these: readonly HostNetwork[], those: readonly HostNetwork[]): boolean {
+export function areSameNetworks(
+  these: readonly HostNetwork[],
+  those: readonly HostNetwork[],
+): boolean {
   const textOf = (networks: readonly HostNetwork[]): string =>
     networks
       .map(({ device, address, prefix }) => `${device} ${formatAddress(address)}/${prefix.length}`)
@@ -71,9 +78,9 @@ export async function hostRoutes(run: RunIp = readIp): Promise<readonly HostRout
 
 /** The JSON output of `ip route show` for each address family. */
 async function allRoutes(run: RunIp): Promise<readonly string[]> {
-  const four = await queryIp(run, ['-4', '-json', 'route', 'show']);
+  const ipv4Output = await queryIp(run, ['-4', '-json', 'route', 'show']);
   // Ignore a failure for IPv6, which the kernel may lack.
-  return [four, await queryIp(run, ['-6', '-json', 'route', 'show']).catch(() => '')];
+  return [ipv4Output, await queryIp(run, ['-6', '-json', 'route', 'show']).catch(() => '')];
 }
 
 /**
@@ -106,8 +113,8 @@ interface LinkRow {
 }
 
 /** Reads `ip -json address show`. Leaves out loopback and link-local networks. */
-function parsePlaces(json: string, bridges: readonly string[]): readonly HostNetwork[] {
-  return rowsOf<LinkRow>(json).flatMap(({ ifname, addr_info: infos = [] }) =>
+function parseInterfaceAddresses(json: string, bridges: readonly string[]): readonly HostNetwork[] {
+  return parseJsonRows<LinkRow>(json).flatMap(({ ifname, addr_info: infos = [] }) =>
     infos.flatMap(({ local, prefixlen }) => {
       const address = parseAddress(String(local));
       if (!address.ok || /^(127\.|::1$|fe[89ab]|169\.254\.)/i.test(String(local))) return [];
@@ -128,7 +135,7 @@ interface RouteRow {
 }
 
 function parseDefaultHops(json: string): readonly DefaultHop[] {
-  const defaults = rowsOf<RouteRow>(json).filter(({ dst }) => dst === 'default');
+  const defaults = parseJsonRows<RouteRow>(json).filter(({ dst }) => dst === 'default');
   return defaults
     .flatMap((row) => row.nexthops ?? [row])
     .flatMap(({ gateway, dev }) =>
@@ -138,9 +145,9 @@ function parseDefaultHops(json: string): readonly DefaultHop[] {
 
 /** Reads `ip -json route show`. */
 function parseHostRoutes(json: string): readonly HostRoute[] {
-  return rowsOf<RouteRow>(json).flatMap(({ dst, gateway, dev, protocol }) => {
-    const isOthers = protocol !== 'kernel' && String(protocol) !== String(routeProtocol);
-    if (!isOthers || typeof dst !== 'string' || !dst.includes('/')) return [];
+  return parseJsonRows<RouteRow>(json).flatMap(({ dst, gateway, dev, protocol }) => {
+    const isForeign = protocol !== 'kernel' && String(protocol) !== String(routeProtocol);
+    if (!isForeign || typeof dst !== 'string' || !dst.includes('/')) return [];
     const prefix = parsePrefix(dst);
     if (!prefix.ok || prefix.value.length === 0) return [];
     const hop = {

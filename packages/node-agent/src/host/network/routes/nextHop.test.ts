@@ -20,9 +20,9 @@ test('the next hop is the address at which a member is connected, and stays so a
   expect(hops.choose('a', told, { own, networks, connected })).toBe('192.0.2.2');
   expect(hops.choose('a', told, { own, networks, connected: nobody })).toBe('192.0.2.2');
   expect(hops.choose('a', ['192.0.2.7'], { own, networks, connected: nobody })).toBe('192.0.2.7');
-  hops.keep(new Set(['a']));
+  hops.retainMembers(new Set(['a']));
   expect(hops.choose('a', told, { own, networks, connected: nobody })).toBe('192.0.2.2');
-  hops.keep(new Set(['b']));
+  hops.retainMembers(new Set(['b']));
   expect(hops.choose('a', told, { own, networks, connected: nobody })).toBe('192.0.2.1');
 });
 

@@ -9,7 +9,7 @@ import { familyOf } from '../../../support/addresses.ts';
 import type { HostNetwork } from './networks.ts';
 
 /** What is known of this host and its connections when routes are made. */
-interface Surroundings {
+interface HostContext {
   /** All addresses of this host. None of them can be the next hop to another member. */
   readonly own: ReadonlySet<string>;
   readonly networks: readonly Pick<HostNetwork, 'address' | 'prefix'>[];
@@ -29,18 +29,14 @@ export interface NextHops {
    * Chooses the next hop from `announced`, the addresses of one family that the member announces. Returns undefined if none
    * can lead to the member.
    */
-  choose(
-    member: MemberId,
-    announced: readonly string[],
-    surroundings: Surroundings,
-  ): string | undefined;
+  choose(member: MemberId, announced: readonly string[], context: HostContext): string | undefined;
   /** Records an address that is known to lead to the member. */
   remember(member: MemberId, address: string): void;
   /** Returns the next hop of this address family that last worked for the member. */
   last(member: MemberId, family: 4 | 6): string | undefined;
   remembered(): readonly WorkingHop[];
   /** Drops the remembered next hop of each member that is not in `members`. */
-  keep(members: { has(member: MemberId): boolean }): void;
+  retainMembers(members: { has(member: MemberId): boolean }): void;
 }
 
 /**
@@ -48,46 +44,51 @@ export interface NextHops {
  * tunnel endpoints, which may be behind a router.
  */
 export function createNextHops(reach: 'on-link' | 'routed' = 'on-link'): NextHops {
-  const worked = new Map<string, WorkingHop>();
-  const lastOf: NextHops['last'] = (member, family) => worked.get(`${member} ${family}`)?.address;
+  const workingHops = new Map<string, WorkingHop>();
+  const lastHop: NextHops['last'] = (member, family) =>
+    workingHops.get(`${member} ${family}`)?.address;
   const remember: NextHops['remember'] = (member, address) => {
-    worked.set(`${member} ${familyOf(address)}`, { member, address });
+    workingHops.set(`${member} ${familyOf(address)}`, { member, address });
   };
-  const connectedHosts = new WeakMap<Surroundings, ReadonlySet<string>>();
+  const connectedHosts = new WeakMap<HostContext, ReadonlySet<string>>();
   return {
     remember,
-    last: lastOf,
-    remembered: () => [...worked.values()],
-    choose(member, announced, surroundings) {
-      const { own, networks, connected } = surroundings;
-      const hosts = connectedHosts.get(surroundings) ?? new Set([...connected.values()].flat());
-      connectedHosts.set(surroundings, hosts);
-      const now = connected.get(member) ?? [];
-      const isOfAnother = (address: string): boolean =>
-        !now.includes(address) && hosts.has(address);
+    last: lastHop,
+    remembered: () => [...workingHops.values()],
+    choose(member, announced, context) {
+      const { own, networks, connected } = context;
+      const hosts = connectedHosts.get(context) ?? new Set([...connected.values()].flat());
+      connectedHosts.set(context, hosts);
+      const connectedAt = connected.get(member) ?? [];
+      const belongsToOther = (address: string): boolean =>
+        !connectedAt.includes(address) && hosts.has(address);
       // Also count the addresses of unplugged interfaces as this host's, because `own` may lack them.
-      const here = new Set([...own, ...networks.map(({ address }) => formatAddress(address))]);
-      const last = lastOf(member, familyOf(announced[0] ?? ''));
+      const localAddresses = new Set([
+        ...own,
+        ...networks.map(({ address }) => formatAddress(address)),
+      ]);
+      const last = lastHop(member, familyOf(announced[0] ?? ''));
       const others = announced.filter(
-        (address) => !here.has(address) && (address === last || !isOfAnother(address)),
+        (address) => !localAddresses.has(address) && (address === last || !belongsToOther(address)),
       );
-      const near = others.filter((address) => isOn(networks, address));
+      const onLink = others.filter((address) => isOnNetwork(networks, address));
       // Prefer addresses on a local network. If there is none, let the kernel decide: it also knows point-to-point
       // links.
-      const able = reach === 'on-link' && near.length > 0 ? near : others;
-      const previous = able.filter((address) => address === last);
-      const ranked = [...previous, ...near, ...able];
-      const reached = ranked.find((address) => now.includes(address));
-      if (reached !== undefined) remember(member, reached);
-      return reached ?? ranked[0];
+      const candidates = reach === 'on-link' && onLink.length > 0 ? onLink : others;
+      const previous = candidates.filter((address) => address === last);
+      const ranked = [...previous, ...onLink, ...candidates];
+      const connectedHop = ranked.find((address) => connectedAt.includes(address));
+      if (connectedHop !== undefined) remember(member, connectedHop);
+      return connectedHop ?? ranked[0];
     },
-    keep(members) {
-      for (const [key, { member }] of worked) if (!members.has(member)) worked.delete(key);
+    retainMembers(members) {
+      for (const [key, { member }] of workingHops)
+        if (!members.has(member)) workingHops.delete(key);
     },
   };
 }
 
-function isOn(networks: Surroundings['networks'], text: string): boolean {
+function isOnNetwork(networks: HostContext['networks'], text: string): boolean {
   const address = parseAddress(text);
   return address.ok && networks.some(({ prefix }) => contains(prefix, address.value));
 }

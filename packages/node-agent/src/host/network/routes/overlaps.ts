@@ -20,7 +20,7 @@ import {
   isAllocatable,
   whyNotAllocatable,
 } from '../../machine/poolAddresses.ts';
-import type { Neighbourhood } from './neighbourhood.ts';
+import type { LocalNetwork } from './neighbourhood.ts';
 import type { HostNetwork, HostRoute } from './networks.ts';
 
 /** The most networks, and the most routes, to report for one pool. */
@@ -33,15 +33,15 @@ const maxWarnings = 3;
  */
 export function overlapWarnings(
   pools: readonly Pool[],
-  { networks, routers }: Pick<Neighbourhood, 'networks' | 'routers'>,
+  { networks, routers }: Pick<LocalNetwork, 'networks' | 'routers'>,
   routes: readonly HostRoute[],
   migrating: readonly string[] = [],
   migrated: readonly string[] = [],
 ): readonly Condition[] {
   return pools.flatMap((pool) => {
     const prefix = prefixOf(pool.prefix);
-    const near = networks.filter((network) => overlaps(prefix, network.prefix));
-    const isOld = (inner: Prefix): boolean =>
+    const overlapping = networks.filter((network) => overlaps(prefix, network.prefix));
+    const isUnderMigration = (inner: Prefix): boolean =>
       migrating.includes(pool.name) && covers(prefix, inner);
     const isImportedBridge = (network: HostNetwork): boolean =>
       migrated.includes(pool.name) &&
@@ -50,12 +50,15 @@ export function overlapWarnings(
     const found =
       pool.routes === 'none'
         ? [
-            ...near.flatMap((network) => ownAddress(pool, network)),
+            ...overlapping.flatMap((network) => hostAddressWarnings(pool, network)),
             ...routers.flatMap((router) => routerProblem(pool, router)),
           ]
         : [
-            ...near
-              .filter((network) => !(isContainerBridge(network, routers) && isOld(network.prefix)))
+            ...overlapping
+              .filter(
+                (network) =>
+                  !(isContainerBridge(network, routers) && isUnderMigration(network.prefix)),
+              )
               .flatMap((network) =>
                 isImportedBridge(network)
                   ? leftoverBridgeWarnings(pool, network)
@@ -63,7 +66,7 @@ export function overlapWarnings(
               )
               .slice(0, maxWarnings),
             ...routes
-              .filter((route) => overlaps(prefix, route.prefix) && !isOld(route.prefix))
+              .filter((route) => overlaps(prefix, route.prefix) && !isUnderMigration(route.prefix))
               // Ignore block-sized routes that a routing daemon has learned: they are the blocks that other nodes
               // export.
               .filter((route) => !route.isLearned || route.prefix.length !== pool.blockLength)
@@ -109,20 +112,20 @@ function isContainerBridge(
   );
 }
 
-function inPool({ name, prefix }: Pool): { pool: string; prefix: string } {
+function poolArgs({ name, prefix }: Pool): { pool: string; prefix: string } {
   return { pool: name, prefix };
 }
 
-function removalOf(bridge: string): string {
+function removalCommand(bridge: string): string {
   return `ip link delete ${shellQuote(bridge)}`;
 }
 
 function networkOverlap(pool: Pool, found: HostNetwork, routers: readonly Address[]): Condition {
   const { device, prefix } = found;
-  const args = { ...inPool(pool), network: formatPrefix(prefix), device };
+  const args = { ...poolArgs(pool), network: formatPrefix(prefix), device };
   if (device.startsWith('docker')) return warning('overlap', 'docker', args);
   if (isContainerBridge(found, routers))
-    return warning('overlap', 'bridge', { ...args, removal: removalOf(device) });
+    return warning('overlap', 'bridge', { ...args, removal: removalCommand(device) });
   return warning('overlap', 'network', { ...args, hasRanges: pool.range !== undefined });
 }
 
@@ -137,23 +140,27 @@ function leftoverBridgeWarnings(
   if (pool.exclude?.some((each) => contains(prefixOf(each), address))) return [];
   const bridge = { network: formatPrefix(prefix), device, address: formatAddress(address) };
   return [
-    warning('overlap', 'kept-bridge', { ...inPool(pool), ...bridge, removal: removalOf(device) }),
+    warning('overlap', 'kept-bridge', {
+      ...poolArgs(pool),
+      ...bridge,
+      removal: removalCommand(device),
+    }),
   ];
 }
 
 function routeOverlap(pool: Pool, { prefix, gateway, device }: HostRoute): Condition {
   const network = formatPrefix(prefix);
-  return warning('overlap', 'route', { ...inPool(pool), network, gateway, device });
+  return warning('overlap', 'route', { ...poolArgs(pool), network, gateway, device });
 }
 
 /**
  * Warns of a host address in the allocatable part of a pool, which suggests that other machines have some there too.
  */
-function ownAddress(pool: Pool, { device, address }: HostNetwork): readonly Condition[] {
+function hostAddressWarnings(pool: Pool, { device, address }: HostNetwork): readonly Condition[] {
   if (!isAllocatable(pool, address)) return [];
   return [
     warning('overlap', 'host-address', {
-      ...inPool(pool),
+      ...poolArgs(pool),
       address: formatAddress(address),
       device,
     }),
@@ -164,5 +171,5 @@ function ownAddress(pool: Pool, { device, address }: HostNetwork): readonly Cond
 function routerProblem(pool: Pool, router: Address): readonly Condition[] {
   const why = whyNotAllocatable(pool, router);
   if (why !== undefined && why !== 'perhaps-router' && why !== 'outside-range') return [];
-  return [warning('overlap', 'router', { ...inPool(pool), address: formatAddress(router) })];
+  return [warning('overlap', 'router', { ...poolArgs(pool), address: formatAddress(router) })];
 }

@@ -1,15 +1,15 @@
 import { formatPrefix } from '@hedgerow/core/address';
 import { expect, test } from 'vitest';
-import { createPresence, presentPools } from './presence.ts';
+import { createPresenceSockets, presentPools } from './presence.ts';
 
 const seen = () => presentPools().map(formatPrefix);
 
 test("agents on one host see each other's pools while they run", async () => {
   const pool = { prefix: '198.18.7.0/24' };
-  const [one, other] = [createPresence(), createPresence()];
-  one.show([pool]);
-  one.show([pool, { prefix: 'fd00:7::/64' }]);
-  other.show([pool]);
+  const [one, other] = [createPresenceSockets(), createPresenceSockets()];
+  one.advertise([pool]);
+  one.advertise([pool, { prefix: 'fd00:7::/64' }]);
+  other.advertise([pool]);
   expect(seen().filter((text) => text === pool.prefix)).toHaveLength(2);
   expect(seen()).toContain('fd00:7::/64');
   one.stop();

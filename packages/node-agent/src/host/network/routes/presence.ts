@@ -7,31 +7,31 @@ import { createServer, type Server } from 'node:net';
 import { type Prefix, parsePrefix } from '@hedgerow/core/address';
 import type { Pool } from '@hedgerow/core/pool';
 
-const start = 'hedgerow-pool/';
+const socketPrefix = 'hedgerow-pool/';
 
 /** The abstract sockets, one per pool, by which an agent shows other agents on this host that it runs. */
-interface Presence {
+interface PresenceSockets {
   /** Opens an abstract socket for each of these pools, so that other agents see this one. Earlier sockets stay open. */
-  show(pools: readonly Pick<Pool, 'prefix'>[]): void;
+  advertise(pools: readonly Pick<Pool, 'prefix'>[]): void;
   stop(): void;
 }
 
 /**
- * Creates an agent's `Presence`. If a socket cannot be opened, other agents may warn that this one is down, but they
+ * Creates an agent's `PresenceSockets`. If a socket cannot be opened, other agents may warn that this one is down, but they
  * change nothing.
  */
-export function createPresence(): Presence {
+export function createPresenceSockets(): PresenceSockets {
   // Make the socket names unique, because two agents of one cluster may share a network namespace.
-  const own = randomBytes(4).toString('hex');
+  const instanceId = randomBytes(4).toString('hex');
   const servers = new Map<string, Server>();
   return {
-    show(pools) {
+    advertise(pools) {
       for (const { prefix } of pools) {
         if (servers.has(prefix)) continue;
         const server = createServer((socket) => socket.destroy());
         servers.set(prefix, server);
         server.on('error', () => undefined);
-        server.listen(`\0${start}${prefix}/${own}`).unref();
+        server.listen(`\0${socketPrefix}${prefix}/${instanceId}`).unref();
       }
     },
     stop() {
@@ -45,7 +45,7 @@ export function createPresence(): Presence {
 export function presentPools(
   table: string = readFileSync('/proc/net/unix', 'utf8'),
 ): readonly Prefix[] {
-  const names = table.matchAll(new RegExp(`@${start}([0-9a-f.:]+/\\d+)/\\w+$`, 'gm'));
+  const names = table.matchAll(new RegExp(`@${socketPrefix}([0-9a-f.:]+/\\d+)/\\w+$`, 'gm'));
   return [...names].flatMap(([, text = '']) => {
     const prefix = parsePrefix(text);
     return prefix.ok ? [prefix.value] : [];

@@ -8,7 +8,7 @@ import type { Ownership } from '@hedgerow/core/ownership';
 import { parsePoolSpec } from '@hedgerow/core/pool';
 import { expect, onTestFinished, test } from 'vitest';
 import { isBlockBridge } from './blockBridge.ts';
-import { onlyRouted } from './desired.ts';
+import { filterRoutable } from './desired.ts';
 import type { HostNetwork } from './networks.ts';
 import { matchesOwnership, overlapWarnings } from './overlaps.ts';
 
@@ -28,7 +28,7 @@ function routed(
 ): readonly string[] {
   const routes = wanted.map((prefix) => ({ prefix, via: '192.0.2.2' }));
   const unroutable = wanted.map((prefix) => ({ prefix, owner: 'b', reason: '' }));
-  const narrow = onlyRouted({ routes, unroutable }, pools(...specs), networks);
+  const narrow = filterRoutable({ routes, unroutable }, pools(...specs), networks);
   return narrow.routes.map(({ prefix }) => prefix);
 }
 
@@ -58,7 +58,7 @@ test("the bridge of this host's pods does not suppress the routes to pods on oth
 
 test('an unroutable prefix is not reported if it needs no route', () => {
   const unroutable = [{ prefix: '192.0.2.128/25', owner: 'b', reason: 'told no address' }];
-  const narrow = onlyRouted({ routes: [], unroutable }, pools('lan=192.0.2.0/24'), [eth0]);
+  const narrow = filterRoutable({ routes: [], unroutable }, pools('lan=192.0.2.0/24'), [eth0]);
   expect(narrow.unroutable).toEqual([]);
 });
 

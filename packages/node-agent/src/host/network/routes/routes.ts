@@ -10,9 +10,9 @@ import {
   batchLine,
   createRouteTable,
   type FailedChange,
+  poolRouteTable,
   type Route,
   type RouteChange,
-  tableOf,
 } from './kernel.ts';
 
 /**
@@ -25,11 +25,14 @@ export async function planRoutes(
   { routes, unroutable }: DesiredRoutes,
 ): Promise<readonly Repair[]> {
   const all = createRouteTable((args, input) => kernel.run('ip', args, input), kernel.readIp);
-  const table = tableOf(() => pools.map((prefix) => ({ prefix })), all);
-  const awaited = unroutable.flatMap((each) => (each.isUnannounced ? prefixOf(each.prefix) : []));
+  const table = poolRouteTable(() => pools.map((prefix) => ({ prefix })), all);
+  const unannounced = unroutable.flatMap((each) =>
+    each.isUnannounced ? prefixOf(each.prefix) : [],
+  );
   const changes = routeChanges(await table.list(), routes).filter(
     ({ action, route }) =>
-      action !== 'delete' || !awaited.some((prefix) => overlaps(prefix, prefixOf(route.prefix))),
+      action !== 'delete' ||
+      !unannounced.some((prefix) => overlaps(prefix, prefixOf(route.prefix))),
   );
   if (changes.length === 0) return [];
   return [
@@ -46,17 +49,17 @@ export function routeChanges(
   wanted: readonly Route[],
 ): readonly RouteChange[] {
   const current = present.filter((route) => route.outdatedMetric === undefined);
-  const there = new Map(current.map((route) => [keyOf(route), route]));
-  const keep = new Set(wanted.map(keyOf));
+  const existing = new Map(current.map((route) => [keyOf(route), route]));
+  const wantedKeys = new Set(wanted.map(keyOf));
   const changes: RouteChange[] = [];
   for (const route of wanted) {
-    const old = there.get(keyOf(route));
+    const old = existing.get(keyOf(route));
     if (old?.via === route.via && old.fallbackOn === route.fallbackOn) continue;
     // `add` is exclusive, so a route of the same prefix that another program wrote is never replaced.
     changes.push({ action: old === undefined ? 'add' : 'replace', route });
   }
   for (const route of present) {
-    const isStale = !keep.has(keyOf(route)) || route.outdatedMetric !== undefined;
+    const isStale = !wantedKeys.has(keyOf(route)) || route.outdatedMetric !== undefined;
     if (isStale) changes.push({ action: 'delete', route });
   }
   return changes;

@@ -23,7 +23,7 @@ const maxWarnings = 3;
  * The shortest prefix length under which leftover routes are reported as one group. Routes that are further apart
  * probably belong to different clusters.
  */
-const widest = { 4: 16, 6: 48 } as const;
+const minGroupLength = { 4: 16, 6: 48 } as const;
 
 /** Warns of each group of routes whose cluster has no running agent on this host, with the command that removes it. */
 export async function orphanedRouteWarnings(
@@ -36,7 +36,7 @@ export async function orphanedRouteWarnings(
     .map(({ prefix }) => prefixOf(prefix))
     .filter((prefix) => !activePools.some((pool) => overlaps(pool, prefix)));
   const groups = ([4, 6] as const).flatMap((family) =>
-    grouped(
+    groupPrefixes(
       orphaned.filter((prefix) => prefix.family === family),
       activePools,
     ),
@@ -50,26 +50,30 @@ function orphanedRouteWarning(group: Prefix): Condition {
   return warning('stale-routes', 'other-cluster', { prefix: text, command });
 }
 
-/** Covers the prefixes with few groups. No group overlaps `activePools`, or joins prefixes into one wider than `widest`. */
-function grouped(prefixes: readonly Prefix[], activePools: readonly Prefix[]): readonly Prefix[] {
+/** Covers the prefixes with few groups. No group overlaps `activePools`, or joins prefixes into one wider than `minGroupLength`. */
+function groupPrefixes(
+  prefixes: readonly Prefix[],
+  activePools: readonly Prefix[],
+): readonly Prefix[] {
   const [first, ...others] = prefixes;
   if (first === undefined) return [];
-  const around = others.reduce(joined, first);
+  const enclosing = others.reduce(commonSupernet, first);
   const isNarrow =
-    around.length >= widest[around.family] && !activePools.some((pool) => overlaps(pool, around));
-  const isOne = isNarrow || prefixes.some((prefix) => covers(prefix, around));
-  const parts = isOne ? undefined : halves(around);
-  if (parts === undefined) return [around];
+    enclosing.length >= minGroupLength[enclosing.family] &&
+    !activePools.some((pool) => overlaps(pool, enclosing));
+  const isSingleGroup = isNarrow || prefixes.some((prefix) => covers(prefix, enclosing));
+  const parts = isSingleGroup ? undefined : halves(enclosing);
+  if (parts === undefined) return [enclosing];
   return parts.flatMap((half) =>
-    grouped(
+    groupPrefixes(
       prefixes.filter((prefix) => covers(half, prefix)),
       activePools,
     ),
   );
 }
 
-function joined(one: Prefix, other: Prefix): Prefix {
-  let around = one;
-  while (!covers(around, other)) around = supernet(around) ?? other;
-  return around;
+function commonSupernet(one: Prefix, other: Prefix): Prefix {
+  let enclosing = one;
+  while (!covers(enclosing, other)) enclosing = supernet(enclosing) ?? other;
+  return enclosing;
 }

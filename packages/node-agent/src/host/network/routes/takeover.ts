@@ -29,8 +29,8 @@ export function routableView(inputs: KernelInputs): KernelInputs['view'] {
       if (fence === undefined) return view.pieces(pool);
       const old = carriedByOldNetwork(inputs, pool, fence);
       return [...view.pieces(pool)].flatMap((piece) => {
-        const spared = subtractPrefixes(old, importedRange(fence, self, piece.owner));
-        const parts = subtract(prefixOf(piece.prefix), spared);
+        const omitted = subtractPrefixes(old, importedRange(fence, self, piece.owner));
+        const parts = subtract(prefixOf(piece.prefix), omitted);
         return parts.map((part) => ({ ...piece, prefix: formatPrefix(part) }));
       });
     },
@@ -47,9 +47,11 @@ function carriedByOldNetwork(
   fence: Fence,
 ): readonly Prefix[] {
   if (fence.isOpenToAll) return fence.range;
-  const whole = pools.filter(({ name }) => name === pool).map(({ prefix }) => prefixOf(prefix));
+  const poolPrefixes = pools
+    .filter(({ name }) => name === pool)
+    .map(({ prefix }) => prefixOf(prefix));
   return [...networks, ...otherRoutes]
-    .filter(({ prefix }) => !whole.some((each) => covers(prefix, each)))
+    .filter(({ prefix }) => !poolPrefixes.some((each) => covers(prefix, each)))
     .flatMap(({ prefix }) => clipToPool(prefix, fence.range));
 }
 

@@ -2,7 +2,7 @@
 import { formatAddress } from '@hedgerow/core/address';
 
 /** The name of the WireGuard device that carries this VXLAN device. */
-export function carrierOf(device: string): string {
+export function wireguardDeviceName(device: string): string {
   return `${device}w`;
 }
 

@@ -4,20 +4,21 @@
  */
 import type { KernelAccess } from '../kernel/access.ts';
 import { batchRepair, type Repair } from '../kernel/repair.ts';
-import { carrierOf } from './carrier.ts';
-import { aliasOf, exists, type TunnelSettings, tunnelDevice } from './device.ts';
+import { wireguardDeviceName } from './carrier.ts';
+import { aliasOf, deviceExists, type TunnelSettings, tunnelDevice } from './device.ts';
 
 /** Plans to set the devices down whose UDP port the filter for `settings` would not protect. */
-export async function planClosing(
+export async function planExposedDevicesDown(
   kernel: KernelAccess,
   network: string,
   settings: TunnelSettings | undefined,
 ): Promise<readonly Repair[]> {
   const tunnel = tunnelDevice(network);
-  const carrier = carrierOf(tunnel);
+  const carrier = wireguardDeviceName(tunnel);
   const devices: string[] = [];
-  if (settings?.key === undefined && exists(kernel, carrier)) devices.push(carrier);
-  if (exists(kernel, tunnel) && (await isExposed(kernel, tunnel, settings))) devices.push(tunnel);
+  if (settings?.key === undefined && deviceExists(kernel, carrier)) devices.push(carrier);
+  if (deviceExists(kernel, tunnel) && (await isExposed(kernel, tunnel, settings)))
+    devices.push(tunnel);
   return batchRepair(
     kernel,
     'ip',
@@ -32,7 +33,7 @@ async function isExposed(
   settings: TunnelSettings | undefined,
 ): Promise<boolean> {
   const kind = (await aliasOf(kernel, tunnel)) ?? '';
-  if (kind.includes(carrierOf(tunnel))) return false;
+  if (kind.includes(wireguardDeviceName(tunnel))) return false;
   if (settings === undefined || settings.key !== undefined) return true;
   return !kind.includes(` dstport ${settings.port} `);
 }

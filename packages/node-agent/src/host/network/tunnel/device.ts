@@ -6,7 +6,7 @@ import { createHash } from 'node:crypto';
 import { type KernelAccess, showRows } from '../kernel/access.ts';
 import { batchRepair, type Repair } from '../kernel/repair.ts';
 import type { Route } from '../routes/kernel.ts';
-import { carrierOf, innerPort, linkLocalOf } from './carrier.ts';
+import { innerPort, linkLocalOf, wireguardDeviceName } from './carrier.ts';
 
 /** The settings of a cluster's VXLAN device. */
 export interface TunnelSettings {
@@ -41,7 +41,7 @@ export interface LinkRow {
 }
 
 /** The outer IP, UDP and VXLAN headers and the inner Ethernet header, in bytes. */
-export const overhead = { 4: 50, 6: 70 } as const;
+export const vxlanOverheadBytes = { 4: 50, 6: 70 } as const;
 
 /** The outer IP, UDP and WireGuard headers, in bytes. */
 const wireguardOverhead = { 4: 60, 6: 80 } as const;
@@ -72,12 +72,12 @@ export function macOf(member: string): string {
  * appears in no packet. The next hop is derived from the member id, because a replacement machine may reuse the host's
  * address. It differs from the next hops that `others` use for other members.
  */
-export function throughTunnel(
+export function tunnelRouteBuilder(
   network: string,
   others: readonly Route[] = [],
 ): (prefix: string, member: string, host: string) => Route {
   const device = tunnelDevice(network);
-  const taken = new Map(others.map(({ via, tunnel }) => [via, tunnel?.mac]));
+  const macByHop = new Map(others.map(({ via, tunnel }) => [via, tunnel?.mac]));
   return (prefix, member, host) => {
     const mac = macOf(member);
     for (let seed = member; ; seed += '+') {
@@ -86,8 +86,8 @@ export function throughTunnel(
       const via = prefix.includes(':')
         ? `fe80::${groups.join(':')}`
         : `240.${digest.subarray(0, 3).join('.')}`;
-      if ((taken.get(via) ?? mac) !== mac) continue;
-      taken.set(via, mac);
+      if ((macByHop.get(via) ?? mac) !== mac) continue;
+      macByHop.set(via, mac);
       return { prefix, via, tunnel: { device, host, mac } };
     }
   };
@@ -103,20 +103,20 @@ export async function planDevice(
   const addresses = [...settings.addresses, ...(settings.standIns ?? [])];
   const [device, mac] = [tunnelDevice(network), macOf(settings.self)];
   const links = await showRows<LinkRow>(kernel, 'ip address show');
-  const kind = `vxlan id ${tunnelId(network)} ${underlayOf(device, settings, links)} nolearning`;
+  const kind = `vxlan id ${tunnelId(network)} ${underlayArgs(device, settings, links)} nolearning`;
   const found = links.find(({ ifname }) => ifname === device);
   // Keep the device only if its alias records the same settings. The kernel cannot change most of them, and does not
   // report all.
   const reusable =
     found?.address === mac && (await aliasOf(kernel, device)) === kind ? found : undefined;
-  const removal = found && !reusable ? [`link delete ${device}`] : [];
+  const deleteCommands = found && !reusable ? [`link delete ${device}`] : [];
   // Set the MAC address in the call that creates the device, because udev would otherwise replace it.
-  const creation = reusable
+  const createCommands = reusable
     ? []
     : [`link add ${device} address ${mac} type ${kind}`, `link set ${device} alias "${kind}"`];
   const mtu = mtuOf(settings, links);
   const present = reusable?.addr_info.filter(({ scope }) => scope === 'global') ?? [];
-  const corrections = [
+  const fixCommands = [
     ...(reusable?.mtu === mtu && reusable.flags.includes('UP')
       ? []
       : [`link set ${device} mtu ${mtu} up`]),
@@ -128,19 +128,25 @@ export async function planDevice(
       .map((each) => `address delete ${each.local}/${each.prefixlen} dev ${device}`),
   ];
   // Run each stage in its own `ip` process, because a single one would remember the index of the deleted device.
-  return [removal, creation, corrections].flatMap((lines) => batchRepair(kernel, 'ip', lines));
+  return [deleteCommands, createCommands, fixCommands].flatMap((lines) =>
+    batchRepair(kernel, 'ip', lines),
+  );
 }
 
-function linkWith(links: readonly LinkRow[], address: string | undefined): LinkRow | undefined {
+function findLinkByAddress(
+  links: readonly LinkRow[],
+  address: string | undefined,
+): LinkRow | undefined {
   return links.find(({ addr_info: infos }) => infos.some(({ local }) => local === address));
 }
 
 /** Returns the arguments of `ip link add` that say where the VXLAN packets travel. */
-function underlayOf(device: string, settings: TunnelSettings, links: readonly LinkRow[]): string {
+function underlayArgs(device: string, settings: TunnelSettings, links: readonly LinkRow[]): string {
   const { self, key, port, family, source, keepsSource } = settings;
   if (key !== undefined)
-    return `local ${linkLocalOf(macOf(self))} dev ${carrierOf(device)} dstport ${innerPort(port)}`;
-  const local = keepsSource || linkWith(links, source) ? source : { 4: '0.0.0.0', 6: '::' }[family];
+    return `local ${linkLocalOf(macOf(self))} dev ${wireguardDeviceName(device)} dstport ${innerPort(port)}`;
+  const local =
+    keepsSource || findLinkByAddress(links, source) ? source : { 4: '0.0.0.0', 6: '::' }[family];
   return `local ${local} dstport ${port}`;
 }
 
@@ -154,19 +160,21 @@ export function mtuOf(
   isEncrypted: boolean = key !== undefined,
 ): number {
   const uplink = hosts
-    .map((host) => linkWith(links, host))
+    .map((host) => findLinkByAddress(links, host))
     .find((link) => link !== undefined && link.ifname !== 'lo');
-  const headers = isEncrypted ? wireguardOverhead[family] + overhead[6] : overhead[family];
-  return mtu ?? Math.max(1280, (uplink?.mtu ?? defaultMtu) - headers);
+  const overheadBytes = isEncrypted
+    ? wireguardOverhead[family] + vxlanOverheadBytes[6]
+    : vxlanOverheadBytes[family];
+  return mtu ?? Math.max(1280, (uplink?.mtu ?? defaultMtu) - overheadBytes);
 }
 
 /** Plans the removal of the tunnel, which is closed and has no filter by now. */
 function planRemoval(kernel: KernelAccess, device: string): readonly Repair[] {
-  return exists(kernel, device) ? batchRepair(kernel, 'ip', [`link delete ${device}`]) : [];
+  return deviceExists(kernel, device) ? batchRepair(kernel, 'ip', [`link delete ${device}`]) : [];
 }
 
 /** True if the host has this device. It starts no program. */
-export function exists(kernel: KernelAccess, device: string): boolean {
+export function deviceExists(kernel: KernelAccess, device: string): boolean {
   return kernel.readFile('/proc/self/net/dev').includes(`${device}:`);
 }
 
@@ -200,7 +208,7 @@ export async function planPeers(
   routes: readonly Route[],
   isEncrypted: boolean,
 ): Promise<readonly Repair[]> {
-  const carrier = isEncrypted ? ` via ${carrierOf(tunnelDevice(network))}` : '';
+  const carrier = isEncrypted ? ` via ${wireguardDeviceName(tunnelDevice(network))}` : '';
   const dev = `dev ${tunnelDevice(network)}`;
   const peers = routes.flatMap(({ via, tunnel }) => (tunnel ? [{ via, ...tunnel }] : []));
   const entries = await showRows<{ mac: string; dst: string }>(kernel, `bridge fdb show ${dev}`);
@@ -210,13 +218,13 @@ export async function planPeers(
     new Map(peers.map(({ mac, host }) => [mac, isEncrypted ? linkLocalOf(mac) : host])),
     (host) => `${dev} dst ${host}${carrier} self permanent`,
   );
-  const known = await showRows<{ dst: string; lladdr: string }>(
+  const neighbourRows = await showRows<{ dst: string; lladdr: string }>(
     kernel,
     `ip neigh show ${dev} nud permanent`,
   );
   const neighbours = entryChanges(
     'neigh',
-    new Map(known.map(({ dst, lladdr }) => [dst, lladdr])),
+    new Map(neighbourRows.map(({ dst, lladdr }) => [dst, lladdr])),
     new Map(peers.map(({ via, mac }) => [via, mac])),
     (mac) => `${dev} lladdr ${mac} nud permanent`,
   );

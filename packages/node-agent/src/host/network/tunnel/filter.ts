@@ -4,7 +4,7 @@ import type { Section } from '../kernel/sections.ts';
 import { tunnelId } from './device.ts';
 
 /** Returns the nftables match for the outer packets of a cluster's tunnel. Other VXLAN ids may share the port. */
-export function tunnelPackets(network: string, port: number): string {
+export function tunnelPacketMatch(network: string, port: number): string {
   return `udp dport ${port} @th,96,24 ${tunnelId(network)}`;
 }
 
@@ -14,11 +14,11 @@ export function tunnelPackets(network: string, port: number): string {
  */
 export function tunnelFilter(network: string, port: number, hosts: readonly string[]): Section {
   const members = Object.entries({ ip: 4, ip6: 6 }).flatMap(([ip, family]) => {
-    const own = hosts.filter((host) => isIP(host) === family);
-    return own.length === 0 ? [] : `${ip} saddr { ${own.join(', ')} } return`;
+    const familyHosts = hosts.filter((host) => isIP(host) === family);
+    return familyHosts.length === 0 ? [] : `${ip} saddr { ${familyHosts.join(', ')} } return`;
   });
   const senders = { name: 'tunnel_senders', rules: [...members, 'drop'] };
   // These hooks follow destination NAT, which can turn any packet into one for the tunnel's port.
-  const rules = [`${tunnelPackets(network, port)} jump ${senders.name}`];
+  const rules = [`${tunnelPacketMatch(network, port)} jump ${senders.name}`];
   return { hooks: { input: rules, forward: rules }, chains: [senders] };
 }

@@ -21,10 +21,10 @@ function digestOf(text: string): Buffer {
  * between clusters, so that two agents on one host leave each other's routes alone.
  */
 function rangeOf(network: string, family: 4 | 6): Prefix {
-  const drawn = BigInt(digestOf(network).readUInt32BE());
-  if (family === 6) return { family, value: (0xfdf1n << 112n) | (drawn << 80n), length: 48 };
+  const hashBits = BigInt(digestOf(network).readUInt32BE());
+  if (family === 6) return { family, value: (0xfdf1n << 112n) | (hashBits << 80n), length: 48 };
   // The first /8 has the tunnel's next hops, and the last one the broadcast address.
-  return { family, value: (241n << 24n) + ((drawn % (14n * 16n)) << 20n), length: 12 };
+  return { family, value: (241n << 24n) + ((hashBits % (14n * 16n)) << 20n), length: 12 };
 }
 
 /** The prefixes in which a cluster's routes to stand-in addresses lie. */
@@ -32,7 +32,7 @@ export function standInRanges(network: string): readonly string[] {
   return [rangeOf(network, 4), rangeOf(network, 6)].map(formatPrefix);
 }
 
-function standInOf(network: string, member: string, family: 4 | 6): string {
+function standInAddress(network: string, member: string, family: 4 | 6): string {
   const range = rangeOf(network, family);
   const offset = digestOf(member).readBigUInt64BE() % sizeOf(range);
   return formatAddress({ family, value: range.value + offset });
@@ -44,12 +44,12 @@ function routedFamilies({ pools }: KernelInputs): readonly (4 | 6)[] {
 }
 
 /** This node's stand-in addresses: while it drains, one for each family in which its device has no pool address. */
-export function ownStandIns(inputs: KernelInputs): readonly string[] {
+export function ownStandInAddresses(inputs: KernelInputs): readonly string[] {
   const { self, draining = [], tunnelAddresses } = inputs;
   if (!draining.includes(self)) return [];
   return routedFamilies(inputs)
     .filter((family) => !tunnelAddresses.some((address) => isIP(address) === family))
-    .map((family) => standInOf(inputs.network, self, family));
+    .map((family) => standInAddress(inputs.network, self, family));
 }
 
 /** The routes to a draining member's stand-in addresses, on which the replies to its host return. */
@@ -59,13 +59,17 @@ export function standInRoutes(
   member: string,
 ): readonly Route[] {
   const announced = inputs.members.get(member)?.nodeAddresses ?? [];
-  const host = inputs.hopTo(
+  const host = inputs.chooseHop(
     member,
     announced.filter((address) => isIP(address) === tunnel.family),
   );
   if (host === undefined) return [];
   return routedFamilies(inputs).map((family) =>
-    tunnel.route(`${standInOf(inputs.network, member, family)}/${bitsOf(family)}`, member, host),
+    tunnel.route(
+      `${standInAddress(inputs.network, member, family)}/${bitsOf(family)}`,
+      member,
+      host,
+    ),
   );
 }
 

@@ -10,10 +10,10 @@ import {
   prefixOf,
 } from '@hedgerow/core/address';
 import { familyOf, validAddresses } from '../../../support/addresses.ts';
-import { type RunIp, rowsOf } from '../kernel/runIp.ts';
+import { parseJsonRows, type RunIp } from '../kernel/runIp.ts';
 import { noRules, type Section } from '../kernel/sections.ts';
-import { hostPlaces } from '../routes/networks.ts';
-import { tunnelPackets } from './filter.ts';
+import { interfaceAddresses } from '../routes/networks.ts';
+import { tunnelPacketMatch } from './filter.ts';
 
 /** An address of this host, with its interface and the network around it. */
 export interface InterfaceAddress {
@@ -35,14 +35,14 @@ export interface HostInterfaces {
 export async function hostInterfaces(run: RunIp): Promise<HostInterfaces> {
   // Take the addresses and link types from one listing, so that a starting VPN never looks like a plain interface.
   const listing = await run(['-json', 'address', 'show', 'up'], '');
-  const places = await hostPlaces(async (args, input) =>
+  const addresses = await interfaceAddresses(async (args, input) =>
     args.includes('address') ? listing : run(args, input),
   );
-  const links = rowsOf<{ ifname?: string; link_type?: string }>(listing.stdout);
+  const links = parseJsonRows<{ ifname?: string; link_type?: string }>(listing.stdout);
   const devices = new Set(
     links.filter((link) => link.link_type === 'none').map((link) => link.ifname),
   );
-  const all = places.map(({ device, address, prefix }) => ({
+  const all = addresses.map(({ device, address, prefix }) => ({
     device,
     address: formatAddress(address),
     prefix: formatPrefix(prefix),
@@ -71,7 +71,7 @@ export async function vpnDestinations(
   const hosts = new Set<string>();
   for (const device of new Set(vpn.map((each) => each.device))) {
     const { stdout } = await run(['-json', 'route', 'show', 'table', 'all', 'dev', device], '');
-    for (const { dst = '' } of rowsOf<{ dst?: string }>(stdout)) {
+    for (const { dst = '' } of parseJsonRows<{ dst?: string }>(stdout)) {
       const prefix = parsePrefix(dst);
       if (!prefix.ok) hosts.add(dst);
       else if (prefix.value.length > 1) networks.push(prefix.value);
@@ -116,10 +116,10 @@ export function preferVpn(
 ): readonly string[] {
   const inside = announced.filter((address) => vpn.some((each) => isInside(each, address)));
   if (inside.length > 0) return inside;
-  const [own] = validAddresses(vpn.map(({ address }) => address));
-  if (own === undefined) return announced;
+  const [ownAddress] = validAddresses(vpn.map(({ address }) => address));
+  if (ownAddress === undefined) return announced;
   return validAddresses(announced)
-    .toSorted((a, b) => Number((a.value ^ own.value) - (b.value ^ own.value)))
+    .toSorted((a, b) => Number((a.value ^ ownAddress.value) - (b.value ^ ownAddress.value)))
     .slice(0, 1)
     .map(formatAddress);
 }
@@ -136,7 +136,7 @@ export function vpnGuard(
   if (vpn.length === 0) return noRules;
   const devices = [...new Set(vpn.map(({ device }) => JSON.stringify(device)))].join(', ');
   const drops = (link: 'iifname' | 'oifname', peer: 'saddr' | 'daddr'): readonly string[] => {
-    const drop = `${tunnelPackets(network, port)} ${link} != { ${devices} } drop`;
+    const drop = `${tunnelPacketMatch(network, port)} ${link} != { ${devices} } drop`;
     if (source !== undefined) return [drop];
     return vpn.map(
       ({ prefix }) => `${familyOf(prefix) === 4 ? 'ip' : 'ip6'} ${peer} ${prefix} ${drop}`,

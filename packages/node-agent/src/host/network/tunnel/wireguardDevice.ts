@@ -6,16 +6,16 @@
 import { type KernelAccess, outputOf, showRows } from '../kernel/access.ts';
 import { planTables } from '../kernel/nftables.ts';
 import { batchRepair, type Repair } from '../kernel/repair.ts';
-import { arrivalAddress, carrierOf, linkLocalOf } from './carrier.ts';
+import { arrivalAddress, linkLocalOf, wireguardDeviceName } from './carrier.ts';
 import {
   aliasOf,
-  exists,
+  deviceExists,
   type LinkRow,
   macOf,
   mtuOf,
-  overhead,
   type TunnelSettings,
   tunnelDevice,
+  vxlanOverheadBytes,
 } from './device.ts';
 import { readWireguard } from './wireguardPeers.ts';
 
@@ -26,29 +26,30 @@ export async function planWireguard(
   settings: TunnelSettings | undefined,
 ): Promise<readonly Repair[]> {
   const tunnel = tunnelDevice(network);
-  const device = carrierOf(tunnel);
+  const device = wireguardDeviceName(tunnel);
   if (settings?.key === undefined) {
-    if (!exists(kernel, device)) return [];
+    if (!deviceExists(kernel, device)) return [];
     const filter = settings ? [] : await planTables(kernel, [{ name: tunnel, chains: [] }]);
     return [...filter, ...batchRepair(kernel, 'ip', [`link delete ${device}`])];
   }
   const links = await showRows<LinkRow>(kernel, 'ip address show');
   const found = links.find(({ ifname }) => ifname === device);
-  const isClear = exists(kernel, tunnel) && !(await aliasOf(kernel, tunnel))?.includes(device);
+  const isUnencrypted =
+    deviceExists(kernel, tunnel) && !(await aliasOf(kernel, tunnel))?.includes(device);
   // If the device cannot be read, the repair of its key reports why.
   const listed = found && (await readWireguard(kernel, device).catch(() => undefined));
-  const isKeyed = listed?.key === settings.key && listed.port === settings.port;
+  const hasKeyAndPort = listed?.key === settings.key && listed.port === settings.port;
   return [
     // An unencrypted tunnel goes first, even if the rest fails. It also occupies the UDP port.
-    ...batchRepair(kernel, 'ip', isClear ? [`link delete ${tunnel}`] : []),
-    ...(found ? [] : [creation(kernel, device)]),
-    ...(isKeyed ? [] : [keying(kernel, device, settings.port)]),
+    ...batchRepair(kernel, 'ip', isUnencrypted ? [`link delete ${tunnel}`] : []),
+    ...(found ? [] : [createDeviceRepair(kernel, device)]),
+    ...(hasKeyAndPort ? [] : [setKeyRepair(kernel, device, settings.port)]),
     ...ipv6Repairs(kernel, device, found !== undefined),
-    ...batchRepair(kernel, 'ip', corrections(device, settings, links)),
+    ...batchRepair(kernel, 'ip', fixCommands(device, settings, links)),
   ];
 }
 
-function creation(kernel: KernelAccess, device: string): Repair {
+function createDeviceRepair(kernel: KernelAccess, device: string): Repair {
   const args = ['link', 'add', device, 'type', 'wireguard'];
   const command = `ip ${args.join(' ')}`;
   return {
@@ -63,7 +64,7 @@ function creation(kernel: KernelAccess, device: string): Repair {
 }
 
 /** The private key is in no file and on no command line. */
-function keying(kernel: KernelAccess, device: string, port: number): Repair {
+function setKeyRepair(kernel: KernelAccess, device: string, port: number): Repair {
   const args = ['set', device, 'listen-port', String(port), 'private-key', '/dev/stdin'];
   return {
     changes: [`set the key and the UDP port ${port} of ${device}`],
@@ -89,22 +90,22 @@ function ipv6Repairs(kernel: KernelAccess, device: string, isPresent: boolean): 
   ];
 }
 
-function corrections(
+function fixCommands(
   device: string,
   settings: TunnelSettings,
   links: readonly LinkRow[],
 ): readonly string[] {
   const found = links.find(({ ifname }) => ifname === device);
-  const lacks = (address: string): boolean =>
+  const lacksAddress = (address: string): boolean =>
     !found?.addr_info.some(({ local }) => local === address);
-  const own = linkLocalOf(macOf(settings.self));
-  const mtu = mtuOf(settings, links) + overhead[6];
+  const ownAddress = linkLocalOf(macOf(settings.self));
+  const mtu = mtuOf(settings, links) + vxlanOverheadBytes[6];
   const lines: string[] = [];
   if (found?.mtu !== mtu || !found.flags.includes('UP'))
     lines.push(`link set ${device} mtu ${mtu} up`);
-  if (lacks(own)) lines.push(`address add ${own}/64 dev ${device} nodad`);
+  if (lacksAddress(ownAddress)) lines.push(`address add ${ownAddress}/64 dev ${device} nodad`);
   // A deprecated address is not chosen as a source. Peers would reject this one.
-  if (lacks(arrivalAddress))
+  if (lacksAddress(arrivalAddress))
     lines.push(`address add ${arrivalAddress}/64 dev ${device} nodad preferred_lft 0`);
   return lines;
 }

@@ -1,5 +1,5 @@
 /** Reads a WireGuard device with `wg`, and keeps its peers. Only differences are written, so that sessions survive. */
-import { type KernelAccess, notInstalled, outputOf } from '../kernel/access.ts';
+import { type KernelAccess, notInstalledStatus, outputOf } from '../kernel/access.ts';
 import type { Repair } from '../kernel/repair.ts';
 
 /** A peer of the WireGuard device. */
@@ -30,12 +30,13 @@ interface Listing {
 }
 
 /** Keeps the mappings of NAT routers open. Seconds. */
-const keepalive = '25';
+const keepaliveSeconds = '25';
 
 /** Reads a WireGuard device. Rejects if it or `wg` is missing. */
 export async function readWireguard(kernel: KernelAccess, device: string): Promise<Listing> {
   const output = await kernel.run('wg', ['show', device, 'dump']);
-  if (output.status === notInstalled) throw new Error('wg is missing: install wireguard-tools');
+  if (output.status === notInstalledStatus)
+    throw new Error('wg is missing: install wireguard-tools');
   const [first = '', ...lines] = outputOf(`wg show ${device}`, output).trim().split('\n');
   const [, key = '', port] = first.split('\t');
   return { key, port: Number(port), peers: lines.map(parsePeer) };
@@ -84,9 +85,10 @@ function peerChange(
   const settings: string[] = [];
   if (found?.allowed.join() !== allowed.join()) settings.push(`allowed-ips ${allowed.join()}`);
   // After a handshake, WireGuard knows the endpoint better: that of a host behind NAT is not what the host announces.
-  const isLearned = found?.handshakeMs && !outdated.includes(found.endpoint ?? '');
-  if (endpoint !== undefined && !isLearned && found?.endpoint !== endpoint)
+  const hasLearnedEndpoint = found?.handshakeMs && !outdated.includes(found.endpoint ?? '');
+  if (endpoint !== undefined && !hasLearnedEndpoint && found?.endpoint !== endpoint)
     settings.push(`endpoint ${endpoint}`);
-  if (found?.keepalive !== keepalive) settings.push(`persistent-keepalive ${keepalive}`);
+  if (found?.keepalive !== keepaliveSeconds)
+    settings.push(`persistent-keepalive ${keepaliveSeconds}`);
   return settings.length === 0 ? [] : [`peer ${key} ${settings.join(' ')}`];
 }

@@ -4,7 +4,7 @@ import { type KernelAccess, outputOf } from '../../kernel/access.ts';
 import type { Repair } from '../../kernel/repair.ts';
 
 /** Returns the repair that runs a command with these options, or none if there are no options. */
-export function command(
+export function commandRepair(
   kernel: KernelAccess,
   [program, ...target]: readonly [string, ...string[]],
   options: readonly string[],
@@ -18,6 +18,6 @@ export function command(
 }
 
 /** Returns the command that changes the permanent configuration. */
-export function permanently(isRunning: boolean): readonly [string, ...string[]] {
+export function permanentCommand(isRunning: boolean): readonly [string, ...string[]] {
   return isRunning ? ['firewall-cmd', '--permanent'] : ['firewall-offline-cmd'];
 }

@@ -4,7 +4,7 @@
  */
 import type { KernelAccess } from '../../kernel/access.ts';
 import type { NftTable } from '../../kernel/nftables.ts';
-import { addressIn } from '../poolFilter.ts';
+import { addressMatches } from '../poolFilter.ts';
 import { captures } from './read.ts';
 import type { Zone } from './zones.ts';
 
@@ -39,7 +39,7 @@ export function hostGuard(
   const input = {
     name: 'input',
     hook: 'type filter hook input priority 20',
-    rules: addressIn('saddr', pools).map((match) => `${match} goto zones`),
+    rules: addressMatches('saddr', pools).map((match) => `${match} goto zones`),
   };
   return { name, chains: [{ name: 'zones', rules }, input] };
 }

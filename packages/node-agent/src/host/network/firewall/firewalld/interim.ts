@@ -1,6 +1,6 @@
 /**
  * Forwards the pools until firewalld has loaded the cluster's policy. A running firewalld takes no new policy or zone,
- * so the pools join the zone `trusted` at runtime. The reload that loads the policy also ends that.
+ * so the pools join the zone `trustedZone` at runtime. The reload that loads the policy also ends that.
  */
 import {
   covers,
@@ -15,57 +15,60 @@ import {
 import type { KernelAccess } from '../../kernel/access.ts';
 import { planTables } from '../../kernel/nftables.ts';
 import type { Repair } from '../../kernel/repair.ts';
-import { command, permanently } from './command.ts';
+import { commandRepair, permanentCommand } from './command.ts';
 import { hostGuard } from './hostGuard.ts';
-import { type Running, storedSources } from './read.ts';
+import { type RunningFirewalld, storedSources } from './read.ts';
 import { runningZones, type Zone } from './zones.ts';
 
-const trusted = 'trusted';
+const trustedZone = 'trusted';
 
-interface Interim {
+interface InterimPools {
   readonly device: string;
   /** The prefixes of all pools. */
   readonly pools: readonly string[];
   /** The prefixes that firewalld should forward, and has no policy for. */
-  readonly waiting: readonly string[];
+  readonly pendingPools: readonly string[];
 }
 
-/** Plans the changes after which the agent has only the waiting pools in the zone `trusted`, behind their guard. */
-export async function planInterim(
+/** Plans the changes after which the agent has only the waiting pools in the zone `trustedZone`, behind their guard. */
+export async function planInterimTrust(
   kernel: KernelAccess,
-  running: Running | undefined,
-  { device, pools, waiting }: Interim,
+  running: RunningFirewalld | undefined,
+  { device, pools, pendingPools }: InterimPools,
 ): Promise<readonly Repair[]> {
-  const needsZones = running !== undefined && (waiting.length > 0 || running.hasTrustedSources);
+  const needsZones =
+    running !== undefined && (pendingPools.length > 0 || running.hasTrustedSources);
   const zones = needsZones ? await runningZones(kernel, running.rules) : [];
-  const zone = zones.find(({ name }) => name === trusted);
+  const zone = zones.find(({ name }) => name === trustedZone);
   const isOwn = (source: string): boolean => isOwnSource(source, pools);
   const present = zone?.sources.filter(isOwn) ?? [];
-  const joining = waiting.filter((pool) => zone?.acceptsAll && !usersZone(zones, pool));
-  const wanted = joining.map(sourceOf);
+  const trustedPools = pendingPools.filter(
+    (pool) => zone?.acceptsAll && !userAssignedZone(zones, pool),
+  );
+  const wanted = trustedPools.map(ownSourceNotation);
   const added = wanted.filter((source) => !present.includes(source));
   const removed = present.filter((source) => !wanted.includes(source));
   // `firewall-cmd --runtime-to-permanent` stores the sources, but not their guard.
-  const stored = storedSources(kernel, 'zone', trusted)?.filter(isOwn) ?? [];
+  const stored = storedSources(kernel, 'zone', trustedZone)?.filter(isOwn) ?? [];
   const change = (
     program: readonly [string, ...string[]],
     verb: string,
     sources: readonly string[],
   ): readonly Repair[] =>
-    command(
+    commandRepair(
       kernel,
-      [...program, `--zone=${trusted}`],
+      [...program, `--zone=${trustedZone}`],
       sources.map((source) => `--${verb}-source=${source}`),
     );
   const sources = [
     ...change(['firewall-cmd'], 'add', added),
     ...change(['firewall-cmd'], 'remove', removed),
-    ...change(permanently(running !== undefined), 'remove', stored),
+    ...change(permanentCommand(running !== undefined), 'remove', stored),
   ];
-  const guard = await planTables(kernel, [hostGuard(kernel, device, joining, zones)]);
+  const guard = await planTables(kernel, [hostGuard(kernel, device, trustedPools, zones)]);
   return [
-    ...(joining.length > 0 ? [...guard, ...sources] : [...sources, ...guard]),
-    ...waiting.flatMap((pool) => reloadRequest(pool, usersZone(zones, pool) ?? zone)),
+    ...(trustedPools.length > 0 ? [...guard, ...sources] : [...sources, ...guard]),
+    ...pendingPools.flatMap((pool) => reloadRequest(pool, userAssignedZone(zones, pool) ?? zone)),
   ];
 }
 
@@ -73,7 +76,7 @@ export async function planInterim(
  * Spells a prefix with its last address. firewalld compares sources as strings, so this tells the agent's from the
  * user's, and does not conflict with the cluster's permanent zone.
  */
-function sourceOf(pool: string): string {
+function ownSourceNotation(pool: string): string {
   return pool.replace(/.*(?=\/)/, formatAddress(lastAddress(prefixOf(pool))));
 }
 
@@ -85,13 +88,13 @@ function isOwnSource(source: string, pools: readonly string[]): boolean {
   if (!last.ok) return false;
   const prefix = enclosingPrefix(last.value, Number(length));
   return (
-    sourceOf(formatPrefix(prefix)) === source &&
+    ownSourceNotation(formatPrefix(prefix)) === source &&
     pools.some((pool) => covers(prefixOf(pool), prefix))
   );
 }
 
 /** Finds the zone to which the user has assigned the whole pool. */
-function usersZone(zones: readonly Zone[], pool: string): Zone | undefined {
+function userAssignedZone(zones: readonly Zone[], pool: string): Zone | undefined {
   return zones.find(({ sources }) =>
     sources.map(parsePrefix).some((source) => source.ok && covers(source.value, prefixOf(pool))),
   );
@@ -100,6 +103,6 @@ function usersZone(zones: readonly Zone[], pool: string): Zone | undefined {
 /** Returns a repair that fails if the pool's zone does not forward it, because only the user may decide on a reload. */
 function reloadRequest(pool: string, zone: Zone | undefined): readonly Repair[] {
   if (zone?.acceptsAll) return [];
-  const message = `the zone ${zone?.name ?? trusted} does not forward ${pool} until firewalld loads the new policy. Run "firewall-cmd --reload", which discards runtime settings`;
+  const message = `the zone ${zone?.name ?? trustedZone} does not forward ${pool} until firewalld loads the new policy. Run "firewall-cmd --reload", which discards runtime settings`;
   return [{ changes: ['firewall-cmd --reload'], apply: () => Promise.reject(new Error(message)) }];
 }

@@ -10,16 +10,16 @@ import type { KernelAccess } from '../../kernel/access.ts';
 import type { Repair } from '../../kernel/repair.ts';
 import type { Cluster } from '../../state.ts';
 import { tunnelDevice } from '../../tunnel/device.ts';
-import { command, permanently } from './command.ts';
+import { commandRepair, permanentCommand } from './command.ts';
 import { createObject } from './create.ts';
-import { planInterim } from './interim.ts';
+import { planInterimTrust } from './interim.ts';
 import {
   acceptedSources,
   dispatchedSources,
   isInstalled,
   type Kind,
   nameOf,
-  type Running,
+  type RunningFirewalld,
   runningFirewalld,
   storedSources,
 } from './read.ts';
@@ -57,12 +57,12 @@ export async function planFirewalld(
   const known = [...pools, ...stored.filter((prefix) => parseCidr(prefix).ok)];
   const isRemoving = sources.length === 0;
   const steps = [
-    ...(isRemoving ? [] : objects.flatMap((object) => storing(kernel, object))),
+    ...(isRemoving ? [] : objects.flatMap((object) => planPermanent(kernel, object))),
     ...objects.flatMap((object) => sourceChanges(kernel, object, 'active')),
-    ...(await planInterim(kernel, running, {
+    ...(await planInterimTrust(kernel, running, {
       device,
       pools: known,
-      waiting: isLoaded ? [] : sources,
+      pendingPools: isLoaded ? [] : sources,
     })),
     ...(isRemoving ? deletions(kernel, device, running !== undefined) : []),
   ];
@@ -74,7 +74,7 @@ export async function planFirewalld(
 
 async function readSources(
   kernel: KernelAccess,
-  running: Running,
+  running: RunningFirewalld,
   device: string,
   wanted: readonly string[],
 ): Promise<readonly Sources[]> {
@@ -88,7 +88,7 @@ async function readSources(
 
 async function readZone(
   kernel: KernelAccess,
-  { rules }: Running,
+  { rules }: RunningFirewalld,
   name: string,
   pools: readonly string[],
 ): Promise<Sources> {
@@ -99,13 +99,13 @@ async function readZone(
     return { kind: 'zone', name, wanted: pools, stored, active: dispatched };
   const zones = await runningZones(kernel, rules);
   // Skip prefixes that another zone has. A source can be in only one zone, and the user's zone works as well.
-  const taken = zones.flatMap((zone) => (zone.name === name ? [] : zone.sources));
-  const wanted = pools.filter((pool) => !taken.includes(pool));
+  const otherZoneSources = zones.flatMap((zone) => (zone.name === name ? [] : zone.sources));
+  const wanted = pools.filter((pool) => !otherZoneSources.includes(pool));
   const active = zones.find((zone) => zone.name === name)?.sources;
   return { kind: 'zone', name, wanted, stored, active };
 }
 
-function storing(kernel: KernelAccess, object: Sources): readonly Repair[] {
+function planPermanent(kernel: KernelAccess, object: Sources): readonly Repair[] {
   const { kind, name, wanted, stored } = object;
   if (stored !== undefined) return sourceChanges(kernel, object, 'stored');
   const changes = [`create the firewalld ${kind} ${name} for ${wanted.join(', ')}`];
@@ -132,7 +132,7 @@ function sourceChanges(
         ? `--${verb}-source=${prefix}`
         : `--${verb}-rich-rule=rule family=ipv${familyOf(prefix)} source address=${prefix} accept`,
     );
-    return command(kernel, ['firewall-cmd', ...target], options);
+    return commandRepair(kernel, ['firewall-cmd', ...target], options);
   });
 }
 
@@ -140,6 +140,6 @@ function deletions(kernel: KernelAccess, device: string, isRunning: boolean): re
   return (['policy', 'zone'] as const).flatMap((kind) => {
     const name = nameOf(kind, device);
     if (storedSources(kernel, kind, name) === undefined) return [];
-    return command(kernel, permanently(isRunning), [`--delete-${kind}=${name}`]);
+    return commandRepair(kernel, permanentCommand(isRunning), [`--delete-${kind}=${name}`]);
   });
 }

@@ -23,7 +23,7 @@ export function isInstalled(kernel: KernelAccess): boolean {
 }
 
 /** What the kernel shows of a running firewalld. */
-export interface Running {
+export interface RunningFirewalld {
   /** Its rules, as its backend lists them. */
   readonly rules: string;
   readonly needsZone: boolean;
@@ -34,7 +34,9 @@ export interface Running {
  * Describes the running firewalld, or returns undefined if none runs. It looks for firewalld's chains, because D-Bus
  * would also reach the firewalld of another network namespace.
  */
-export async function runningFirewalld(kernel: KernelAccess): Promise<Running | undefined> {
+export async function runningFirewalld(
+  kernel: KernelAccess,
+): Promise<RunningFirewalld | undefined> {
   const rules = await listRules(kernel);
   if (rules === undefined) return undefined;
   return {
@@ -75,7 +77,7 @@ export function storedSources(
 /** Returns the prefixes that the running policy accepts, or undefined if firewalld has not loaded it. */
 export async function acceptedSources(
   kernel: KernelAccess,
-  { rules }: Running,
+  { rules }: RunningFirewalld,
   name: string,
 ): Promise<readonly string[] | undefined> {
   if (!rules.includes(name)) return undefined;
@@ -92,10 +94,12 @@ async function listRules(kernel: KernelAccess): Promise<string | undefined> {
   const table = ['table', 'inet', 'firewalld'];
   const native = await kernel.run('nft', ['--terse', '--stateless', 'list', ...table]);
   if (native.stdout.includes('hook forward')) return native.stdout;
-  const four = await kernel.run('iptables-save', ['-t', 'filter']);
-  if (!four.stdout.includes(':FORWARD_direct')) return undefined;
-  const six = await kernel.run('ip6tables-save', ['-t', 'filter']);
-  return captures(four.stdout + six.stdout, /^(?:-A |:)((?:INPUT|IN|FWD)_.*)/gm).join('\n');
+  const ipv4Output = await kernel.run('iptables-save', ['-t', 'filter']);
+  if (!ipv4Output.stdout.includes(':FORWARD_direct')) return undefined;
+  const ipv6Output = await kernel.run('ip6tables-save', ['-t', 'filter']);
+  return captures(ipv4Output.stdout + ipv6Output.stdout, /^(?:-A |:)((?:INPUT|IN|FWD)_.*)/gm).join(
+    '\n',
+  );
 }
 
 /** Returns the first group of each match of a global pattern. */

@@ -2,8 +2,8 @@
 import { hash } from 'node:crypto';
 import { tunnelDevice } from '../../tunnel/device.ts';
 
-/** Where a jump stands among the rules of other programs. `positionsIn` has the details. */
-export type Place = 'first' | 'last';
+/** Where a jump stands among the rules of other programs. `jumpPositions` has the details. */
+export type JumpPosition = 'first' | 'last';
 
 /** The end of the name of one of the agent's chains. iptables leaves room for 13 characters. */
 export type ChainId =
@@ -24,7 +24,7 @@ interface Hook {
   readonly table: (typeof tableNames)[number];
   /** The shared chain that has the jump. */
   readonly parent: string;
-  readonly place: Place;
+  readonly place: JumpPosition;
   /** If set, the chain is omitted on a host that lacks its parent. */
   readonly isOptional?: true;
   /** If set, the jump moves behind each rule that another program appends, so that the chain acts like a policy. */
@@ -72,7 +72,7 @@ export function ownChains(network: string, rules: readonly FirewallRule[]): read
  * Returns the comment of a rule or jump. Versions of iptables print one rule differently, so the agent compares the
  * digest in the comment. Release 0.4.0 knows this format: after a downgrade, it replaces each jump with its own rules.
  */
-function commentOf(network: string, place: Place, text: string): string {
+function commentOf(network: string, place: JumpPosition, text: string): string {
   return `${tunnelDevice(network)}-${place}-${hash('sha256', text).slice(0, 8)}`;
 }
 
@@ -83,18 +83,23 @@ const plainRule = /^-s \S+ -d \S+ -j ACCEPT$/;
  * Returns the rule as iptables takes it. The kernel evaluates a comment like any other match, so it comes last, and a
  * plain rule has none.
  */
-export function withComment(network: string, place: Place, text: string): string {
+export function withComment(network: string, place: JumpPosition, text: string): string {
   if (plainRule.test(text)) return text;
   return text.replace('-j ', `-m comment --comment ${commentOf(network, place, text)} -j `);
 }
 
 /** True if the rule that iptables lists is the one that `withComment` returns for this text. */
-export function isListedAs(network: string, place: Place, text: string, listed = ''): boolean {
+export function isListedAs(
+  network: string,
+  place: JumpPosition,
+  text: string,
+  listed = '',
+): boolean {
   return plainRule.test(text) ? listed === text : listed.includes(commentOf(network, place, text));
 }
 
 /** Returns the place in a listed rule's comment, or undefined if it has no comment of this cluster. */
-export function placeByComment(network: string, text: string): Place | undefined {
+export function placeByComment(network: string, text: string): JumpPosition | undefined {
   const [, cluster, place] = /--comment "?(\w+)-(first|last)-/.exec(text) ?? [];
-  return cluster === tunnelDevice(network) ? (place as Place) : undefined;
+  return cluster === tunnelDevice(network) ? (place as JumpPosition) : undefined;
 }

@@ -5,10 +5,16 @@
  * ours stays ahead, and no two programs compete for the top of a chain.
  */
 import type { Cluster } from '../../state.ts';
-import { isListedAs, type OwnChain, type Place, placeByComment, withComment } from './chains.ts';
+import {
+  isListedAs,
+  type JumpPosition,
+  type OwnChain,
+  placeByComment,
+  withComment,
+} from './chains.ts';
 import { type ListedRule, type ListedTable, withoutComment } from './listing.ts';
-import { type OlderPlace, positionOfCopies } from './olderRules.ts';
-import { type Positions, positionsIn } from './rulePositions.ts';
+import { type OlderRuleClassifier, positionOfCopies } from './olderRules.ts';
+import { jumpPositions, type Positions } from './rulePositions.ts';
 
 /** A line for `iptables-restore`, or a rule or chain that nft deletes afterwards. */
 export type Change = string | { readonly kind: 'rule' | 'chain'; readonly path: string };
@@ -17,13 +23,13 @@ interface TableFacts extends Cluster {
   readonly listed: ListedTable;
   /** The agent's chains in this table. */
   readonly own: readonly OwnChain[];
-  readonly olderPlace: OlderPlace;
+  readonly olderPlace: OlderRuleClassifier;
 }
 
 /** A rule in a shared chain. */
 interface SharedRule extends ListedRule {
   readonly kind: 'jump' | 'older' | 'foreign';
-  readonly place: Place | undefined;
+  readonly place: JumpPosition | undefined;
 }
 
 /** Returns the changes in the order in which to apply them: a chain exists whenever a rule jumps to it. */
@@ -88,12 +94,12 @@ function jumpChanges(facts: TableFacts, parent: string): readonly Change[] {
   const jumps = present.filter(({ kind }) => kind === 'jump');
   const older = present.filter(({ kind }) => kind === 'older');
   if (wanted.length === 0) return [...older, ...jumps].map(deletion);
-  const ahead = wantedPositions(facts, parent, present);
+  const positions = wantedPositions(facts, parent, present);
   const isInPlace = ({ place }: OwnChain, at: number): boolean => {
     const jump = jumps[at];
     if (jump?.place !== place) return false;
     const hasComment = jump.hidesComment || placeByComment(network, jump.text) === place;
-    return hasComment && foreignAhead(present, 'jump', place) === ahead[place];
+    return hasComment && countForeignAhead(present, 'jump', place) === positions[place];
   };
   if (jumps.length === wanted.length && wanted.every(isInPlace)) return older.map(deletion);
   // The rules that nft deletes still count when iptables inserts the new ones.
@@ -101,9 +107,9 @@ function jumpChanges(facts: TableFacts, parent: string): readonly Change[] {
     .filter(({ kind, handle }) => kind === 'foreign' || handle !== undefined)
     .flatMap(({ kind }, at) => (kind === 'foreign' ? at + 1 : []));
   const additions = wanted.map(({ name, place }, at) => {
-    const isAtEnd = place === 'last' && ahead.last === foreignNumbers.length;
-    const behind = foreignNumbers[ahead[place] - 1] ?? 0;
-    const command = isAtEnd ? `-A ${parent}` : `-I ${parent} ${behind + at + 1}`;
+    const isAtEnd = place === 'last' && positions.last === foreignNumbers.length;
+    const precedingRule = foreignNumbers[positions[place] - 1] ?? 0;
+    const command = isAtEnd ? `-A ${parent}` : `-I ${parent} ${precedingRule + at + 1}`;
     return `${command} ${withComment(network, place, `-j ${name}`)}`;
   });
   return [...older.map(deletion), ...jumps.map(deletion), ...additions];
@@ -139,20 +145,20 @@ function wantedPositions(
   present: readonly SharedRule[],
 ): Positions {
   const others = present.filter(({ kind }) => kind === 'foreign').map(({ text }) => text);
-  const positionOf = (place: Place): number | undefined =>
-    foreignAhead(present, 'jump', place) ??
-    foreignAhead(present, 'older', place) ??
+  const positionOf = (place: JumpPosition): number | undefined =>
+    countForeignAhead(present, 'jump', place) ??
+    countForeignAhead(present, 'older', place) ??
     positionOfCopies(others, place);
   const current = { first: positionOf('first'), last: positionOf('last') };
   const table = new Map([...listed].map(([chain, all]) => [chain, all.map(({ text }) => text)]));
-  return positionsIn({ name, others, current, table, pools });
+  return jumpPositions({ name, others, current, table, pools });
 }
 
 /** Counts the rules of other programs ahead of our first rule of this kind and place. Undefined if there is no such rule. */
-function foreignAhead(
+function countForeignAhead(
   present: readonly SharedRule[],
   kind: SharedRule['kind'],
-  place: Place,
+  place: JumpPosition,
 ): number | undefined {
   const at = present.findIndex((rule) => rule.kind === kind && rule.place === place);
   return at < 0 ? undefined : present.slice(0, at).filter((rule) => rule.kind === 'foreign').length;

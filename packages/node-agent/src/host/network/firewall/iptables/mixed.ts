@@ -9,7 +9,7 @@ import { listNative, type NativeRule } from './native.ts';
 import { olderParents } from './olderRules.ts';
 
 /** Lists these tables chain by chain. Rejects if nft cannot list them. */
-export async function listMixed(
+export async function listMixedTables(
   backend: Backend,
   tables: readonly string[],
   own: readonly OwnChain[],
@@ -21,9 +21,9 @@ export async function listMixed(
     const chains = new Map<string, readonly ListedRule[]>(native);
     for (const [chain, rules] of native) {
       if (own.some(({ name }) => name === chain))
-        chains.set(chain, (await listExactly(backend, table, chain)) ?? rules);
+        chains.set(chain, (await listWithIptables(backend, table, chain)) ?? rules);
       else if (parents.includes(chain))
-        chains.set(chain, await listShared(backend, table, chain, rules));
+        chains.set(chain, await listSharedChain(backend, table, chain, rules));
     }
     listing.set(table, chains);
   }
@@ -31,17 +31,19 @@ export async function listMixed(
 }
 
 /** Takes a rule from iptables only if it has an extension, because iptables may misread one that nft wrote. */
-async function listShared(
+async function listSharedChain(
   backend: Backend,
   table: string,
   chain: string,
   rules: readonly NativeRule[],
 ): Promise<readonly ListedRule[]> {
   const needsIptables = rules.some(({ hasExtension }) => hasExtension);
-  const exact = needsIptables ? await listExactly(backend, table, chain) : undefined;
+  const iptablesRules = needsIptables ? await listWithIptables(backend, table, chain) : undefined;
   // The two listings differ in length if the chain has changed between them.
-  if (exact?.length !== rules.length) return rules.map(withShownComment);
-  return rules.map((rule, at) => (rule.hasExtension && exact[at]) || withShownComment(rule));
+  if (iptablesRules?.length !== rules.length) return rules.map(withShownComment);
+  return rules.map(
+    (rule, at) => (rule.hasExtension && iptablesRules[at]) || withShownComment(rule),
+  );
 }
 
 /** Only some versions of nft show the comment of an iptables rule. */
@@ -52,7 +54,7 @@ function withShownComment({ handle, printed, text, hasExtension }: NativeRule): 
 }
 
 /** Returns a chain's rules as iptables lists them, or undefined if it cannot. */
-async function listExactly(
+async function listWithIptables(
   { kernel, program }: Backend,
   table: string,
   chain: string,

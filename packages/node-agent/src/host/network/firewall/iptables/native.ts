@@ -55,7 +55,7 @@ export async function listNative(
   const chains = new Map<string, NativeRule[]>();
   const listed = await kernel.run('nft', args);
   if (listed.stderr.includes('No such file')) return chains;
-  const extended = handlesWithExtension(
+  const extensionHandles = handlesWithExtension(
     outputOf('nft', await kernel.run('nft', ['--json', ...args])),
   );
   let rules: NativeRule[] = [];
@@ -67,7 +67,12 @@ export async function listNative(
       chains.set(chain, rules);
     } else if (printed !== undefined) {
       const text = translate(printed);
-      rules.push({ handle: Number(handle), printed, text, hasExtension: extended.has(handle) });
+      rules.push({
+        handle: Number(handle),
+        printed,
+        text,
+        hasExtension: extensionHandles.has(handle),
+      });
     }
   }
   return chains;

@@ -4,31 +4,31 @@
  */
 import type { Cluster, Firewall } from '../../state.ts';
 import { placeOfScriptRule } from '../upScript.ts';
-import { type OwnChain, type Place, placeByComment } from './chains.ts';
+import { type JumpPosition, type OwnChain, placeByComment } from './chains.ts';
 import type { ListedRule, Listing } from './listing.ts';
 
 /** Returns the place of a rule in a shared chain if an older release wrote it. */
-export type OlderPlace = (rule: ListedRule) => Place | undefined;
+export type OlderRuleClassifier = (rule: ListedRule) => JumpPosition | undefined;
 
 /** Release 0.3.0 diverted DNS queries in these chains. */
 export const olderParents: readonly string[] = ['PREROUTING', 'OUTPUT'];
 
 /** Such a rule, as `listNative` gives it. */
-const diversion: RegExp =
+const redirectPattern: RegExp =
   /--dport 53 xt match "?string"?( xt target "?(CT|REDIRECT)| redirect to :4753|$)/;
 
 /** Returns the function that recognizes the older rules in this listing. */
-export function olderRulesIn(
+export function olderRuleClassifier(
   listing: Listing,
   { network, pools }: Cluster,
   own: readonly OwnChain[],
   scriptRules: Firewall['scriptRules'],
-): OlderPlace {
+): OlderRuleClassifier {
   const hidden = withHiddenComments(listing, network, own);
   return (rule) => {
-    if (rule.hidesComment) return diversion.test(rule.text) ? 'first' : hidden.get(rule);
-    const ofScript = scriptRules === 'replace' ? placeOfScriptRule(rule.text, pools) : undefined;
-    return ofScript ?? placeByComment(network, rule.text);
+    if (rule.hidesComment) return redirectPattern.test(rule.text) ? 'first' : hidden.get(rule);
+    const scriptPlace = scriptRules === 'replace' ? placeOfScriptRule(rule.text, pools) : undefined;
+    return scriptPlace ?? placeByComment(network, rule.text);
   };
 }
 
@@ -40,8 +40,8 @@ function withHiddenComments(
   listing: Listing,
   network: string,
   own: readonly OwnChain[],
-): ReadonlyMap<ListedRule, Place> {
-  const found = new Map<ListedRule, Place>();
+): ReadonlyMap<ListedRule, JumpPosition> {
+  const found = new Map<ListedRule, JumpPosition>();
   for (const { table, parent, name, place, rules, isOptional, isFinal } of own) {
     if (rules.length === 0 || isFinal) continue;
     const listed = listing.get(table)?.get(parent) ?? [];
@@ -64,7 +64,10 @@ function withHiddenComments(
  * A ruleset that nft saved under an older release has inexact copies of its rules, without comments. They stay, but
  * would drop replies. Returns how many of a chain's rules precede the copies, so that the jump can go just ahead of them.
  */
-export function positionOfCopies(rules: readonly string[], place: Place): number | undefined {
+export function positionOfCopies(
+  rules: readonly string[],
+  place: JumpPosition,
+): number | undefined {
   const last = rules.findIndex((rule, at) => {
     const pair = `${rule} ${rules[at + 1]}`;
     const isForwarding = /^-s (\S+) -j ACCEPT -d \1 -m conntrack --ctstate DNAT -j ACCEPT$/.test(

@@ -3,7 +3,7 @@
  * because an accept in one table does not override a drop in another, such as Docker's.
  */
 import { familyOf } from '../../../../support/addresses.ts';
-import { type KernelAccess, notInstalled, outputOf } from '../../kernel/access.ts';
+import { type KernelAccess, notInstalledStatus, outputOf } from '../../kernel/access.ts';
 import type { Repair } from '../../kernel/repair.ts';
 import type { Cluster, Firewall } from '../../state.ts';
 import { placeOfScriptRule } from '../upScript.ts';
@@ -11,13 +11,13 @@ import { type Backend, backendsInUse, defaultBackend } from './backends.ts';
 import { type OwnChain, ownChains, tableNames } from './chains.ts';
 import { type Change, tableChanges } from './changes.ts';
 import type { Listing } from './listing.ts';
-import { listMixed } from './mixed.ts';
+import { listMixedTables } from './mixed.ts';
 import { nativeName } from './native.ts';
-import { olderRulesIn } from './olderRules.ts';
+import { olderRuleClassifier } from './olderRules.ts';
 import { needsNft, parseSaved } from './saved.ts';
 
 /** What one address family should have. */
-interface Goal extends Cluster, Pick<Firewall, 'scriptRules'> {
+interface DesiredChains extends Cluster, Pick<Firewall, 'scriptRules'> {
   readonly chains: readonly OwnChain[];
   /** True if the family has neither rules nor pools, so that the kernel need not support it. */
   readonly isUnused: boolean;
@@ -37,10 +37,16 @@ export async function planFirewall(
   const wanted = rules.filter((rule) => rule.family === family);
   const isUnused = wanted.length === 0 && !pools.some((pool) => familyOf(pool) === family);
   if (isUnused && !coversBothFamilies) return [];
-  const goal: Goal = { network, pools, scriptRules, isUnused, chains: ownChains(network, wanted) };
+  const goal: DesiredChains = {
+    network,
+    pools,
+    scriptRules,
+    isUnused,
+    chains: ownChains(network, wanted),
+  };
   const base = defaultBackend(kernel, family);
-  const ofDefault = await planBackend(base, goal);
-  if (ofDefault !== undefined) return ofDefault;
+  const defaultRepairs = await planBackend(base, goal);
+  if (defaultRepairs !== undefined) return defaultRepairs;
   const repairs: Repair[] = [];
   for (const backend of await backendsInUse(base)) {
     const planned = await planBackend(backend, goal);
@@ -51,7 +57,10 @@ export async function planFirewall(
 }
 
 /** Resolves to undefined if the backend is not installed. */
-async function planBackend(backend: Backend, goal: Goal): Promise<readonly Repair[] | undefined> {
+async function planBackend(
+  backend: Backend,
+  goal: DesiredChains,
+): Promise<readonly Repair[] | undefined> {
   const used = goal.chains.filter(({ rules }) => rules.length > 0);
   // kube-proxy's nat table can be huge and changes often. With only the rules of `forwarding: accept`, skip it while
   // the filter table is right: every other setting leaves its traces there too.
@@ -62,26 +71,26 @@ async function planBackend(backend: Backend, goal: Goal): Promise<readonly Repai
   return planTables(backend, goal);
 }
 
-/** Compares all tables, or `only` one. Resolves to undefined if the backend is not installed. */
+/** Compares all tables, or `onlyTable` one. Resolves to undefined if the backend is not installed. */
 async function planTables(
   backend: Backend,
-  goal: Goal,
-  only?: string,
+  goal: DesiredChains,
+  onlyTable?: string,
 ): Promise<readonly Repair[] | undefined> {
-  const tables = only ? [only] : tableNames;
-  const save = `${backend.program}-save`;
-  const saved = await backend.kernel.run(save, only ? ['-t', only] : []);
-  if (saved.status === notInstalled) return undefined;
+  const tables = onlyTable ? [onlyTable] : tableNames;
+  const saveProgram = `${backend.program}-save`;
+  const saved = await backend.kernel.run(saveProgram, onlyTable ? ['-t', onlyTable] : []);
+  if (saved.status === notInstalledStatus) return undefined;
   const isMixed = needsNft(saved);
   if (goal.isUnused && saved.status !== 0 && !isMixed) return [];
   const listing = isMixed
-    ? await listMixed(backend, tables, goal.chains)
-    : parseSaved(outputOf(save, saved));
+    ? await listMixedTables(backend, tables, goal.chains)
+    : parseSaved(outputOf(saveProgram, saved));
   if (goal.scriptRules === 'await' && !hasScriptRules(listing, goal.pools)) return [];
   const chains: OwnChain[] = [];
   for (const chain of goal.chains)
-    chains.push((await isOmitted(backend, listing, chain)) ? { ...chain, rules: [] } : chain);
-  const olderPlace = olderRulesIn(listing, goal, chains, goal.scriptRules);
+    chains.push((await shouldOmitChain(backend, listing, chain)) ? { ...chain, rules: [] } : chain);
+  const olderPlace = olderRuleClassifier(listing, goal, chains, goal.scriptRules);
   const byTable = new Map<string, readonly Change[]>();
   for (const table of tables) {
     const own = chains.filter((chain) => chain.table === table);
@@ -89,7 +98,7 @@ async function planTables(
     const changes = tableChanges({ ...goal, listed, own, olderPlace });
     if (changes.length > 0) byTable.set(table, changes);
   }
-  return byTable.size === 0 ? [] : [repairOf(backend, byTable)];
+  return byTable.size === 0 ? [] : [buildRepair(backend, byTable)];
 }
 
 function hasScriptRules(listing: Listing, pools: readonly string[]): boolean {
@@ -98,7 +107,7 @@ function hasScriptRules(listing: Listing, pools: readonly string[]): boolean {
 }
 
 /** True for an optional chain with rules whose parent the host lacks, and will not get from Docker. */
-async function isOmitted(
+async function shouldOmitChain(
   { kernel, program }: Backend,
   listing: Listing,
   { table, parent, rules, isOptional }: OwnChain,
@@ -110,27 +119,27 @@ async function isOmitted(
   return (await kernel.run(program, ['-w', '-t', table, '-S', parent])).status !== 0;
 }
 
-function repairOf(
+function buildRepair(
   { kernel, family, program }: Backend,
   byTable: ReadonlyMap<string, readonly Change[]>,
 ): Repair {
-  const shown: string[] = [];
+  const descriptions: string[] = [];
   const deletions: string[] = [];
   let input = '';
   for (const [table, changes] of byTable) {
     const lines = changes.filter((change) => typeof change === 'string');
     if (lines.length > 0) input += [`*${table}`, ...lines, 'COMMIT', ''].join('\n');
     for (const line of lines)
-      shown.push(`${program} -t ${table} ${line.replace(/^:(\S+).*/, '-F $1')}`);
+      descriptions.push(`${program} -t ${table} ${line.replace(/^:(\S+).*/, '-F $1')}`);
     for (const { kind, path } of changes.filter((change) => typeof change !== 'string'))
       deletions.push(`delete ${kind} ${nativeName(family, table)} ${path}`);
   }
-  const restore = `${program}-restore`;
+  const restoreProgram = `${program}-restore`;
   return {
-    changes: [...shown, ...deletions.map((deletion) => `nft ${deletion}`)],
+    changes: [...descriptions, ...deletions.map((deletion) => `nft ${deletion}`)],
     async apply() {
       if (input !== '')
-        outputOf(restore, await kernel.run(restore, ['--noflush', '--wait'], input));
+        outputOf(restoreProgram, await kernel.run(restoreProgram, ['--noflush', '--wait'], input));
       if (deletions.length > 0) outputOf('nft', await kernel.run('nft', [deletions.join('; ')]));
     },
   };

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { positionsIn } from './rulePositions.ts';
+import { jumpPositions } from './rulePositions.ts';
 
 const table = new Map([
   ['logdrop', ['-j LOG', '-j DROP']],
@@ -17,7 +17,7 @@ function arranged(name: string, chain: string): string {
       : undefined;
   const others = rules.filter(isOthers);
   const current = { first: ahead('first'), last: ahead('last') };
-  const { first, last } = positionsIn({ name, others, current, table, pools: ['10.0.0.0/16'] });
+  const { first, last } = jumpPositions({ name, others, current, table, pools: ['10.0.0.0/16'] });
   return others.toSpliced(last, 0, 'last').toSpliced(first, 0, 'first').join(', ');
 }
 

@@ -28,7 +28,7 @@ interface ChainFacts {
  * Decides where our jumps go in an iptables chain. They keep their positions, unless they would bypass `DOCKER-USER`,
  * or come after a rule that rejects all remaining packets.
  */
-export function positionsIn({ name, others, current, table, pools }: ChainFacts): Positions {
+export function jumpPositions({ name, others, current, table, pools }: ChainFacts): Positions {
   const rules = others.map(withoutComment);
   if (name !== 'FORWARD') {
     const first = current.first ?? (name === 'DOCKER-USER' ? firstReturn(rules) : 0);
@@ -37,10 +37,10 @@ export function positionsIn({ name, others, current, table, pools }: ChainFacts)
   // Look for a rule that rejects all packets, starting at Hedgerow's first rule. If the user has put such a rule ahead
   // of all of Hedgerow's, that order is deliberate.
   const end = finalRejection(rules, current.first ?? 0, table);
-  const reached = rules.slice(0, end);
+  const reachableRules = rules.slice(0, end);
   const first = Math.max(
-    current.first ?? reached.findLastIndex((rule) => restrictsPool(rule, pools)) + 1,
-    reached.indexOf('-j DOCKER-USER') + 1,
+    current.first ?? reachableRules.findLastIndex((rule) => restrictsPool(rule, pools)) + 1,
+    reachableRules.indexOf('-j DOCKER-USER') + 1,
   );
   return { first, last: Math.max(first, Math.min(current.last ?? end, end)) };
 }
@@ -68,8 +68,8 @@ function rejectsAll(rule: string, table: Chains): boolean {
   if (target === undefined || target === 'DOCKER-USER') return false;
   if (target === 'REJECT' || target === 'DROP') return true;
   const rules = table.get(target)?.map(withoutComment);
-  const decisive = rules?.find((each) => !/-j (ACCEPT|LOG|NFLOG)( |$)/.test(each));
-  return decisive !== undefined && rejectsAll(decisive, table);
+  const decidingRule = rules?.find((each) => !/-j (ACCEPT|LOG|NFLOG)( |$)/.test(each));
+  return decidingRule !== undefined && rejectsAll(decidingRule, table);
 }
 
 function restrictsPool(rule: string, pools: readonly string[]): boolean {
