@@ -8,7 +8,10 @@ import {
   seedOf,
   signerOf,
 } from '../../../packages/node-agent/src/identity/keys/index.ts';
-import { decodeToken, signBearing } from '../../../packages/node-agent/src/identity/token/index.ts';
+import {
+  decodeToken,
+  signBearerProof,
+} from '../../../packages/node-agent/src/identity/token/index.ts';
 import { requestJoin } from '../../../packages/node-agent/src/transport/index.ts';
 
 /** A member, as text, so that another process can be it. */
@@ -29,7 +32,7 @@ export async function comeIn(
   if (!read.ok) return read;
   const { dial, psk, signed, bearer, invitation } = read.value;
   const { network } = invitation;
-  const shown = bearer && signBearing(signerOf(keyFromSeed(bearer)), key.member);
+  const shown = bearer && signBearerProof(signerOf(keyFromSeed(bearer)), key.member);
   const question = { network, invitation: signed, ...(shown && { proof: shown }) };
   const answer = await requestJoin({
     dial,

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { must } from '@hedgerow/core';
 import { Command } from 'commander';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { createKey, sealKey, writeKey } from '../identity/keys/index.ts';
+import { createKey, encryptKeyFile, writeKey } from '../identity/keys/index.ts';
 import { getPassphrase, newPassphrase, passphraseOption } from './authority.ts';
 import type { Io } from './io.ts';
 
@@ -37,7 +37,7 @@ test('a passphrase is requested only for an encrypted key, and a passphrase file
   const key = createKey();
   must(writeKey(path, key));
   expect(await getPassphrase(asking([], ['green']), path)).toEqual({ ok: true, value: undefined });
-  must(sealKey(path, key, 'green'));
+  must(encryptKeyFile(path, key, 'green'));
   expect(await getPassphrase(asking([], ['green']), path)).toEqual({ ok: true, value: 'green' });
   expect(await getPassphrase(asking([]), path)).toEqual({ ok: true, value: undefined });
   const file = join(home, 'words');
@@ -63,7 +63,7 @@ test.each(['green', '\uFEFFgreen'])(
   'a passphrase file with a byte order mark opens a key that was encrypted with %j',
   async (value) => {
     const [path, file] = [join(home, 'authority.key'), join(home, 'words')];
-    must(sealKey(path, createKey(), value));
+    must(encryptKeyFile(path, createKey(), value));
     writeFileSync(file, '\uFEFFgreen\r\n');
     expect(await getPassphrase(asking(['--passphrase-file', file]), path)).toEqual({
       ok: true,

@@ -13,8 +13,8 @@ import type { MemberReport } from '../contract/members.ts';
 import type { Status } from '../contract/status.ts';
 import {
   createKey,
+  encryptKeyFile,
   keyToBytes,
-  sealKey,
   signerOf,
   verify,
   writeKey,
@@ -289,7 +289,7 @@ describe('an authority key on standard input', () => {
 
   test('is opened with a passphrase file', async () => {
     const [path, words] = [join(base, 'sealed.key'), join(base, 'words')];
-    sealKey(path, authority, 'green');
+    encryptKeyFile(path, authority, 'green');
     writeFileSync(words, 'green');
     await serve({ forgets: [ok(plan), ok(plan), ok(done)] });
     expect((await piping(readFileSync(path))).err).toMatch(/encrypted.*--passphrase-file/);

@@ -2,7 +2,7 @@ import { ok } from '@hedgerow/core';
 import { Admissions } from '@hedgerow/core/membership';
 import { expect, it } from 'vitest';
 import { createKey, signerOf } from '../../identity/keys/index.ts';
-import { invite, signBearing } from '../../identity/token/index.ts';
+import { invite, signBearerProof } from '../../identity/token/index.ts';
 import { answerJoin, type JoinContext } from './answerJoin.ts';
 
 const network = `sha256:${'0'.repeat(64)}`;
@@ -28,7 +28,7 @@ function afterJoins(count: number): string {
     shell: { dispatch: () => {} },
     log: { info: () => {} },
   } as unknown as JoinContext;
-  const proof = signBearing(signerOf(bearer), newcomer.member);
+  const proof = signBearerProof(signerOf(bearer), newcomer.member);
   const answer = answerJoin(entrance, newcomer.member, { network, invitation, proof }, '', nowMs);
   return answer.kind === 'refused' ? answer.message : answer.kind;
 }

@@ -17,7 +17,7 @@ import { loadAuthorityKey, seedOf, signerOf, verify } from '../../identity/keys/
 import {
   type Invitation,
   isVoucherFor,
-  revoked,
+  refuseRevoked,
   validateInvitation,
 } from '../../identity/token/index.ts';
 import { authorityKeyPath, type State } from '../../store/index.ts';
@@ -111,7 +111,7 @@ function recordTokenUse(
   const tokens = state.store.tokens();
   if (!tokens.ok) return tokens;
   const storedToken = tokens.value.find((token) => token.id === id);
-  if (storedToken?.isRevoked === true) return revoked(id);
+  if (storedToken?.isRevoked === true) return refuseRevoked(id);
   const members = storedToken?.members ?? [];
   const { max } = uses ?? { max: maxJoinsPerToken };
   if (members.includes(member) || members.length < max) {

@@ -31,7 +31,7 @@ type Parts = Pick<JoinContext, 'state' | 'env' | 'log'>;
 /** A list of keys with its signer. `encodedRing` is the signed encoding that members exchange. */
 interface SignedKeyRing {
   readonly ring: KeyRing;
-  readonly by: MemberId;
+  readonly signer: MemberId;
   readonly encodedRing: Uint8Array;
 }
 
@@ -78,8 +78,8 @@ export class PreSharedKeys {
   /** True during a rotation that was begun by a member which is no longer an operator, and knows the new key. */
   get isOrphaned(): boolean {
     const { admissions } = this.#parts.env.replica;
-    const { ring, by } = this.#signedRing ?? {};
-    return by !== undefined && (ring?.keys.length ?? 0) > 1 && !admissions.mayOrder(by);
+    const { ring, signer } = this.#signedRing ?? {};
+    return signer !== undefined && (ring?.keys.length ?? 0) > 1 && !admissions.mayOrder(signer);
   }
 
   /** Handles the signed keys that a member sent. True if this node adopted them; the caller then forwards them. */
@@ -87,7 +87,7 @@ export class PreSharedKeys {
     const { state, env, log } = this.#parts;
     const decoded = readKeyRing(encodedRing, state.store.identity.network, verify);
     if (decoded === undefined) return false;
-    const { ring, by } = decoded;
+    const { ring, signer } = decoded;
     const generation = this.#signedRing?.ring.generation ?? 0;
     if (ring.generation < generation + maxMissedRotations)
       this.#highestGeneration = Math.max(this.#highestGeneration, ring.generation);
@@ -97,8 +97,8 @@ export class PreSharedKeys {
       this.#dropTokenKey();
       return false;
     }
-    if (!env.replica.admissions.mayOrder(by) || !this.#isLater(ring, encodedRing)) return false;
-    const saved = this.#saveRing({ ring, by, encodedRing });
+    if (!env.replica.admissions.mayOrder(signer) || !this.#isLater(ring, encodedRing)) return false;
+    const saved = this.#saveRing({ ring, signer, encodedRing });
     if (!saved.ok) log.warn({ problem: saved.error.message }, 'cannot store a new pre-shared key');
     else this.#confirmedMembers.add(from);
     return saved.ok;
@@ -128,7 +128,7 @@ export class PreSharedKeys {
       Math.max(this.#signedRing?.ring.generation ?? 0, this.#highestGeneration) + 1;
     const ring = { generation, keys: next };
     const encodedRing = signKeyRing(signer, state.store.identity.network, ring);
-    return this.#saveRing({ ring, by: signer.member, encodedRing });
+    return this.#saveRing({ ring, signer: signer.member, encodedRing });
   }
 
   /** True if the member has confirmed the current keys. */

@@ -1,6 +1,6 @@
 import { ok } from '@hedgerow/core';
 import { expect, it } from 'vitest';
-import type { ReadToken } from '../../identity/token/index.ts';
+import type { DecodedToken } from '../../identity/token/index.ts';
 import type { Store } from '../../store/index.ts';
 import { mergeTokenContacts } from './latestToken.ts';
 
@@ -12,6 +12,10 @@ it.each([
   const stored = { dial: ['/p2p/Kb'], named: ['Kb'], madeAtMs: 5000, expiresAtMs: 9000 };
   const store = { note: () => ok(JSON.stringify(stored)) } as unknown as Store;
   const invitation = { madeAtMs, expiresAtMs: 9000 };
-  const token = { dial: ['/p2p/Kc'], signed: new Uint8Array(), invitation } as unknown as ReadToken;
+  const token = {
+    dial: ['/p2p/Kc'],
+    signed: new Uint8Array(),
+    invitation,
+  } as unknown as DecodedToken;
   expect(mergeTokenContacts(store, token).named).toEqual(named);
 });

@@ -2,7 +2,7 @@
 import { ok, type Result, refuse } from '@hedgerow/core';
 import type { MemberId } from '@hedgerow/core/crypto';
 import * as z from 'zod';
-import { decodeInvitation, decodeToken, type ReadToken } from '../../identity/token/index.ts';
+import { type DecodedToken, decodeInvitation, decodeToken } from '../../identity/token/index.ts';
 import type { Store } from '../../store/index.ts';
 
 const tokenNote = 'latest token';
@@ -31,7 +31,7 @@ export function memberInMultiaddr(address: string): MemberId | undefined {
 }
 
 /** Reads a token of this member's cluster. Codes: those of a token, and `token-network`. */
-export function readOwnToken({ identity }: Store, text: string): Result<ReadToken> {
+export function readOwnToken({ identity }: Store, text: string): Result<DecodedToken> {
   const token = decodeToken(text);
   if (!token.ok || token.value.invitation.network === identity.network) return token;
   return refuse(
@@ -48,7 +48,7 @@ export function readOwnToken({ identity }: Store, text: string): Result<ReadToke
  */
 export function mergeTokenContacts(
   store: Store,
-  { dial, signed, invitation }: ReadToken,
+  { dial, signed, invitation }: DecodedToken,
 ): TokenContacts {
   const { madeAtMs, expiresAtMs } = invitation;
   const keys = new Set([...dial.map(memberInMultiaddr), decodeInvitation(signed)?.issuer]);

@@ -14,12 +14,12 @@ import { decodeGenesis, provesAdmission } from '@hedgerow/core/membership';
 import { checkInterfaces } from '../../host/machine/host.ts';
 import { type AgentKey, keyFromSeed, signerOf, verify } from '../../identity/keys/index.ts';
 import {
+  type DecodedToken,
   decodeToken,
-  foreignText,
-  type ReadToken,
   readMemberEntry,
-  signBearing,
+  signBearerProof,
   timeText,
+  wrongBearerText,
 } from '../../identity/token/index.ts';
 import {
   checkUnused,
@@ -89,7 +89,7 @@ export async function joinWithKeyRequest(
   const { member } = key.value;
   const { invitation, dial, psk } = token.value;
   if (invitation.member !== undefined && invitation.member !== member) {
-    return refuse('token-member', `${foreignText(invitation, member)}. Nothing was changed.`);
+    return refuse('token-member', `${wrongBearerText(invitation, member)}. Nothing was changed.`);
   }
   const undo = prepareCleanup(stateDir);
   const welcome = await requestJoin({
@@ -138,11 +138,11 @@ function checkJoin(options: JoinOptions): Result<unknown> {
 }
 
 function buildJoinQuestion(
-  { invitation: { network }, signed: invitation, bearer }: ReadToken,
+  { invitation: { network }, signed: invitation, bearer }: DecodedToken,
   member: MemberId,
 ): JoinQuestion {
   if (bearer === undefined) return { network, invitation };
-  return { network, invitation, proof: signBearing(signerOf(keyFromSeed(bearer)), member) };
+  return { network, invitation, proof: signBearerProof(signerOf(keyFromSeed(bearer)), member) };
 }
 
 /**

@@ -88,14 +88,14 @@ const authoritySeal: CommandSpec = {
   async run(context) {
     const path = context.command.args[0] ?? '';
     if (path === '-') return needsFileRefusal;
-    const { loadAuthorityKey, sealKey } = await import('../../identity/keys/index.ts');
+    const { loadAuthorityKey, encryptKeyFile } = await import('../../identity/keys/index.ts');
     const oldPassphrase = await getPassphrase(context, path);
     if (!oldPassphrase.ok) return oldPassphrase;
     const key = loadAuthorityKey(path, oldPassphrase.value);
     if (!key.ok) return key;
     const passphrase = await newPassphrase(context);
     if (!passphrase.ok) return passphrase;
-    const sealed = sealKey(path, key.value, passphrase.value);
+    const sealed = encryptKeyFile(path, key.value, passphrase.value);
     if (!sealed.ok) return sealed;
     return printResult(
       context,

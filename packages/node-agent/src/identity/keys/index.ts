@@ -7,7 +7,13 @@ export {
   seedOf,
   signerOf,
 } from './agentKey.ts';
-export { loadAuthorityKey, loadKey, parseAuthorityKey, sealKey, writeKey } from './keyFile.ts';
+export {
+  encryptKeyFile,
+  loadAuthorityKey,
+  loadKey,
+  parseAuthorityKey,
+  writeKey,
+} from './keyFile.ts';
 export { type KeyRing, readKeyRing, signKeyRing } from './keyRing.ts';
 export { tunnelKeyOf } from './tunnelKey.ts';
 export { createVerify, isMemberId, verify } from './verify.ts';

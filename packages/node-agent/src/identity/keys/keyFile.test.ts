@@ -3,26 +3,26 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { must } from '@hedgerow/core';
 import { expect, test } from 'vitest';
-import { createKey, loadAuthorityKey, sealKey, writeKey } from './index.ts';
-import { isSealed, seal, unseal } from './keyFile.ts';
+import { createKey, encryptKeyFile, loadAuthorityKey, writeKey } from './index.ts';
+import { decrypt, encrypt, isEncrypted } from './keyFile.ts';
 
 const secret = new TextEncoder().encode('an Ed25519 key, say');
 
 test('an encrypted key opens only with its passphrase, in any Unicode normalization', () => {
-  const sealed = seal(secret, 'gr\u00fcn');
-  expect(isSealed(sealed)).toBe(true);
-  expect(isSealed(secret)).toBe(false);
+  const sealed = encrypt(secret, 'gr\u00fcn');
+  expect(isEncrypted(sealed)).toBe(true);
+  expect(isEncrypted(secret)).toBe(false);
   expect(Buffer.from(sealed).includes(Buffer.from(secret))).toBe(false);
-  expect(Buffer.from(unseal(sealed, 'gru\u0308n') ?? [])).toEqual(Buffer.from(secret));
-  expect(unseal(sealed, 'grun')).toBeUndefined();
+  expect(Buffer.from(decrypt(sealed, 'gru\u0308n') ?? [])).toEqual(Buffer.from(secret));
+  expect(decrypt(sealed, 'grun')).toBeUndefined();
 });
 
 test('an altered or truncated key file cannot be decrypted', () => {
-  const sealed = seal(secret, 'green');
+  const sealed = encrypt(secret, 'green');
   const changed = sealed.map((byte, at) => (at === sealed.length - 1 ? byte ^ 1 : byte));
-  expect(unseal(changed, 'green')).toBeUndefined();
+  expect(decrypt(changed, 'green')).toBeUndefined();
   for (const length of [0, 10, 40, 66]) {
-    expect(unseal(sealed.subarray(0, length), 'green')).toBeUndefined();
+    expect(decrypt(sealed.subarray(0, length), 'green')).toBeUndefined();
   }
 });
 
@@ -34,8 +34,8 @@ test('an authority key is encrypted in place, and loading it reports a missing o
     must(writeKey(path, key));
     // The temporary file of an interrupted attempt must not block this one.
     writeFileSync(`${path}.new`, 'half');
-    must(sealKey(path, key, 'green'));
-    expect(isSealed(readFileSync(path))).toBe(true);
+    must(encryptKeyFile(path, key, 'green'));
+    expect(isEncrypted(readFileSync(path))).toBe(true);
     expect(statSync(path).mode & 0o777).toBe(0o600);
     expect(must(loadAuthorityKey(path, 'green')).member).toBe(key.member);
     expect(loadAuthorityKey(path)).toMatchObject({ error: { code: 'key-sealed' } });

@@ -21,26 +21,28 @@ type KeyFault =
   | 'key-passphrase';
 
 /** The advice in error messages about a key file, which differs between a node's key and an authority's. */
-interface Use {
+interface KeyAdvice {
   readonly missing: string;
   readonly malformed: string;
-  readonly seen: string;
+  readonly exposed: string;
 }
 
-const ofNode: Use = {
+const nodeKeyAdvice: KeyAdvice = {
   missing: '',
   malformed:
     'Without its key this host cannot act as the same member: restore the file, or move the state directory away and join again.',
-  seen: 'other users may have read it, and could impersonate this host. If none did, repair it with:',
+  exposed:
+    'other users may have read it, and could impersonate this host. If none did, repair it with:',
 };
 
-const ofAuthority: Use = {
+const authorityKeyAdvice: KeyAdvice = {
   missing:
     ' "hedgerow up" or "hedgerow init" wrote the authority key to authority.key in the state directory of the first ' +
     'host: specify its current path with `authorityKey`.',
   malformed:
     'Specify the file that "hedgerow up" or "hedgerow init" wrote, or a copy of it, with `authorityKey`.',
-  seen: 'other users may have read it, and could admit or revoke hosts of this cluster. If none did, repair it with:',
+  exposed:
+    'other users may have read it, and could admit or revoke hosts of this cluster. If none did, repair it with:',
 };
 
 /** The size limit of a key file. An Ed25519 key takes 68 bytes, so a file above the limit cannot be a key. */
@@ -66,9 +68,9 @@ export function writeKey(path: string, key: AgentKey): Result<void> {
  * Encrypts an authority's key file with a passphrase, or changes the passphrase. Replaces the file atomically. Code:
  * `key-io`.
  */
-export function sealKey(path: string, key: AgentKey, passphrase: string): Result<void> {
+export function encryptKeyFile(path: string, key: AgentKey, passphrase: string): Result<void> {
   try {
-    writeDurably(path, seal(keyToBytes(key), passphrase), 0o600);
+    writeDurably(path, encrypt(keyToBytes(key), passphrase), 0o600);
     return ok(undefined);
   } catch (error) {
     return refuse('key-io', `${path} could not be replaced: ${fileErrorText(error)}.`);
@@ -77,7 +79,7 @@ export function sealKey(path: string, key: AgentKey, passphrase: string): Result
 
 /** Reads the key of a node, and refuses one that others own or can read. */
 export function loadKey(path: string): Result<AgentKey, Refusal<KeyFault>> {
-  return load(path, ofNode);
+  return load(path, nodeKeyAdvice);
 }
 
 /** Reads an authority's key, which controls membership. Applies the same file checks as `loadKey`. */
@@ -85,17 +87,21 @@ export function loadAuthorityKey(
   path: string,
   passphrase?: string,
 ): Result<AgentKey, Refusal<KeyFault>> {
-  return load(path, ofAuthority, passphrase);
+  return load(path, authorityKeyAdvice, passphrase);
 }
 
-function load(path: string, use: Use, passphrase?: string): Result<AgentKey, Refusal<KeyFault>> {
+function load(
+  path: string,
+  advice: KeyAdvice,
+  passphrase?: string,
+): Result<AgentKey, Refusal<KeyFault>> {
   try {
-    const refusal = checkKeyFile(path, use);
+    const refusal = checkKeyFile(path, advice);
     if (refusal !== undefined) return refusal;
-    return keyIn(readFileSync(path), path, use, passphrase);
+    return parseKey(readFileSync(path), path, advice, passphrase);
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === 'ENOENT')
-      return refuse('key-missing', `There is no key at ${path}.${use.missing}`);
+      return refuse('key-missing', `There is no key at ${path}.${advice.missing}`);
     return refuse('key-io', `The key at ${path} could not be read: ${fileErrorText(error)}.`);
   }
 }
@@ -111,27 +117,27 @@ export function parseAuthorityKey(
 ): Result<AgentKey, Refusal<KeyFault>> {
   const text = bytes.toString('latin1');
   const raw = /^[\w+/=\s-]+$/.test(text) ? Buffer.from(text, 'base64') : bytes;
-  return keyIn(raw, source, ofAuthority, passphrase);
+  return parseKey(raw, source, authorityKeyAdvice, passphrase);
 }
 
-function keyIn(
+function parseKey(
   bytes: Uint8Array,
   source: string,
-  use: Use,
+  advice: KeyAdvice,
   passphrase: string | undefined,
 ): Result<AgentKey, Refusal<KeyFault>> {
-  if (isSealed(bytes)) return openSealed(source, bytes, passphrase);
+  if (isEncrypted(bytes)) return decryptKey(source, bytes, passphrase);
   const key = keyFromBytes(bytes);
   if (key !== undefined) return ok(key);
   return refuse(
     'key-malformed',
-    `${source} is not an Ed25519 private key in libp2p format. ${use.malformed}`,
+    `${source} is not an Ed25519 private key in libp2p format. ${advice.malformed}`,
   );
 }
 
-function openSealed(
+function decryptKey(
   path: string,
-  sealed: Uint8Array,
+  encrypted: Uint8Array,
   passphrase: string | undefined,
 ): Result<AgentKey, Refusal<KeyFault>> {
   if (passphrase === undefined) {
@@ -140,7 +146,7 @@ function openSealed(
       `The key in ${path} is encrypted: supply its passphrase with \`passphrase\`.`,
     );
   }
-  const bytes = unseal(sealed, passphrase);
+  const bytes = decrypt(encrypted, passphrase);
   const key = bytes === undefined ? undefined : keyFromBytes(bytes);
   if (key !== undefined) return ok(key);
   return refuse(
@@ -149,7 +155,10 @@ function openSealed(
   );
 }
 
-function checkKeyFile(path: string, use: Use): ReturnType<typeof refuse<KeyFault>> | undefined {
+function checkKeyFile(
+  path: string,
+  advice: KeyAdvice,
+): ReturnType<typeof refuse<KeyFault>> | undefined {
   const stat = lstatSync(path);
   if (!stat.isFile() || stat.size > maxKeyBytes) {
     return refuse(
@@ -169,7 +178,7 @@ function checkKeyFile(path: string, use: Use): ReturnType<typeof refuse<KeyFault
     const mode = (stat.mode & 0o777).toString(8).padStart(4, '0');
     return refuse(
       'key-permissions',
-      `The key ${path} has mode ${mode}: ${use.seen} chmod 600 ${path}`,
+      `The key ${path} has mode ${mode}: ${advice.exposed} chmod 600 ${path}`,
     );
   }
   return undefined;
@@ -184,7 +193,7 @@ const headLength = magicHeader.length + lengths.salt + lengths.nonce + lengths.t
 const scrypt = { N: 2 ** 16, r: 8, p: 1, maxmem: 2 ** 27 };
 
 /** True if the bytes are a key that is encrypted with a passphrase. */
-export function isSealed(bytes: Uint8Array): boolean {
+export function isEncrypted(bytes: Uint8Array): boolean {
   return Buffer.from(bytes).subarray(0, magicHeader.length).equals(magicHeader);
 }
 
@@ -192,22 +201,24 @@ export function isSealed(bytes: Uint8Array): boolean {
  * Encrypts the bytes with AES-256-GCM, under a key that scrypt (RFC 7914) derives from the passphrase. Salt and nonce
  * are random, so the result differs each time. Decryption fails for a modified file or a wrong passphrase.
  */
-export function seal(bytes: Uint8Array, passphrase: string): Uint8Array {
+export function encrypt(bytes: Uint8Array, passphrase: string): Uint8Array {
   const salt = randomBytes(lengths.salt);
   const nonce = randomBytes(lengths.nonce);
-  const cipher = createCipheriv('aes-256-gcm', keyOf(passphrase, salt), nonce).setAAD(magicHeader);
-  const closed = Buffer.concat([cipher.update(bytes), cipher.final()]);
-  return Buffer.concat([magicHeader, salt, nonce, cipher.getAuthTag(), closed]);
+  const cipher = createCipheriv('aes-256-gcm', deriveKey(passphrase, salt), nonce).setAAD(
+    magicHeader,
+  );
+  const ciphertext = Buffer.concat([cipher.update(bytes), cipher.final()]);
+  return Buffer.concat([magicHeader, salt, nonce, cipher.getAuthTag(), ciphertext]);
 }
 
-/** Decrypts the result of `seal`. Undefined if the passphrase is wrong or the file was modified. */
-export function unseal(sealed: Uint8Array, passphrase: string): Uint8Array | undefined {
-  if (!isSealed(sealed) || sealed.length <= headLength) return undefined;
-  const rest = Buffer.from(sealed).subarray(magicHeader.length);
+/** Decrypts the result of `encrypt`. Undefined if the passphrase is wrong or the file was modified. */
+export function decrypt(encrypted: Uint8Array, passphrase: string): Uint8Array | undefined {
+  if (!isEncrypted(encrypted) || encrypted.length <= headLength) return undefined;
+  const rest = Buffer.from(encrypted).subarray(magicHeader.length);
   const salt = rest.subarray(0, lengths.salt);
   const nonce = rest.subarray(lengths.salt, lengths.salt + lengths.nonce);
   const tag = rest.subarray(lengths.salt + lengths.nonce, headLength - magicHeader.length);
-  const cipher = createDecipheriv('aes-256-gcm', keyOf(passphrase, salt), nonce);
+  const cipher = createDecipheriv('aes-256-gcm', deriveKey(passphrase, salt), nonce);
   cipher.setAAD(magicHeader).setAuthTag(tag);
   try {
     return Buffer.concat([
@@ -220,6 +231,6 @@ export function unseal(sealed: Uint8Array, passphrase: string): Uint8Array | und
 }
 
 /** Derives the encryption key. Normalizes first, so that equivalent Unicode spellings are the same passphrase. */
-function keyOf(passphrase: string, salt: Uint8Array): Buffer {
+function deriveKey(passphrase: string, salt: Uint8Array): Buffer {
   return scryptSync(passphrase.normalize('NFKC'), salt, 32, scrypt);
 }

@@ -18,7 +18,7 @@ export interface KeyRing {
 
 const tag = utf8('hedgerow/keys/1\n');
 const key = z.instanceof(Uint8Array).refine(({ length }) => length === 32);
-const shape = z.tuple([
+const keyRingSchema = z.tuple([
   z.int().min(1),
   z.array(key).min(1).max(3),
   z.string().max(64),
@@ -40,11 +40,13 @@ export function readKeyRing(
   bytes: Uint8Array,
   network: NetworkId,
   verify: Verify,
-): { readonly ring: KeyRing; readonly by: MemberId } | undefined {
+): { readonly ring: KeyRing; readonly signer: MemberId } | undefined {
   try {
-    const [generation, keys, by, signature] = shape.parse(decode(bytes, { strict: true }));
+    const [generation, keys, signer, signature] = keyRingSchema.parse(
+      decode(bytes, { strict: true }),
+    );
     const ring = { generation, keys };
-    return verify(by, signedBytes(network, ring), signature) ? { ring, by } : undefined;
+    return verify(signer, signedBytes(network, ring), signature) ? { ring, signer } : undefined;
   } catch {
     return undefined;
   }

@@ -9,13 +9,13 @@ import { peerIdFromString } from '@libp2p/peer-id';
  * The capacity of the cache of parsed keys, about 4 MB. The least recently used key is dropped first. All members vote
  * on a checkpoint in turn, so a cluster with more members than this parses most keys again for each vote.
  */
-const cachedKeys = 8192;
+const maxCachedKeys = 8192;
 
 /** Length of an Ed25519 peer id in base58btc. Anything else is refused before it is decoded. */
 const memberIdLength = 52;
 
 /** Creates a function that verifies members' signatures, with its own cache of up to `capacity` parsed public keys. */
-export function createVerify(capacity: number = cachedKeys): Verify {
+export function createVerify(capacity: number = maxCachedKeys): Verify {
   const cache = new Map<MemberId, KeyObject>();
   return (member, bytes, signature) => {
     if (signature.length !== signatureLength) return false;

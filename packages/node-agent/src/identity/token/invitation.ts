@@ -47,7 +47,7 @@ const seconds = z
   .int()
   .min(0)
   .max(2 ** 40);
-const shape = z.tuple([
+const invitationSchema = z.tuple([
   z.tuple([
     z.string().max(80),
     id,
@@ -62,12 +62,12 @@ const shape = z.tuple([
   z.instanceof(Uint8Array),
 ]);
 
-function fieldsOf(invitation: Invitation): z.infer<typeof shape>[0] {
+function fieldsOf(invitation: Invitation): z.infer<typeof invitationSchema>[0] {
   const { network, id, role, madeAtMs, expiresAtMs, uses, member } = invitation;
-  const made = Math.floor(madeAtMs / 1000);
-  const expires = Math.floor(expiresAtMs / 1000);
+  const createdSeconds = Math.floor(madeAtMs / 1000);
+  const expiresSeconds = Math.floor(expiresAtMs / 1000);
   const { max = null, counter = null } = uses ?? {};
-  return [network, id, role, made, expires, max, counter, member ?? null];
+  return [network, id, role, createdSeconds, expiresSeconds, max, counter, member ?? null];
 }
 
 function signedBytes(invitation: Invitation): Uint8Array {
@@ -84,16 +84,19 @@ export function signInvitation(signer: Signer, invitation: Invitation): Uint8Arr
 export function decodeInvitation(bytes: Uint8Array): SignedInvitation | undefined {
   if (bytes.length > maxInvitationBytes) return undefined;
   try {
-    const parsed = shape.safeParse(decode(bytes, { strict: true }));
+    const parsed = invitationSchema.safeParse(decode(bytes, { strict: true }));
     if (!parsed.success) return undefined;
-    const [[network, name, role, made, expires, maxUses, counter, member], issuer, signature] =
-      parsed.data;
+    const [
+      [network, name, role, createdSeconds, expiresSeconds, maxUses, counter, member],
+      issuer,
+      signature,
+    ] = parsed.data;
     const invitation: Invitation = {
       network,
       id: name,
       role,
-      madeAtMs: made * 1000,
-      expiresAtMs: expires * 1000,
+      madeAtMs: createdSeconds * 1000,
+      expiresAtMs: expiresSeconds * 1000,
       ...(maxUses === null || counter === null ? {} : { uses: { max: maxUses, counter } }),
       ...(member === null ? {} : { member }),
     };
@@ -112,12 +115,12 @@ export function isSigned(
 }
 
 /** Creates the proof of possession: a statement, signed with the token's key, that `member` joins with this token. */
-export function signBearing(bearer: Signer, member: MemberId): Uint8Array {
+export function signBearerProof(bearer: Signer, member: MemberId): Uint8Array {
   return bearer.sign(concat(bearerTag, utf8(`${bearer.member} ${member}`)));
 }
 
-/** Verifies a proof from `signBearing`: true if the holder of the token named this member. */
-export function isBorneBy(
+/** Verifies a proof from `signBearerProof`: true if the holder of the token named this member. */
+export function verifyBearerProof(
   token: MemberId,
   member: MemberId,
   proof: Uint8Array,

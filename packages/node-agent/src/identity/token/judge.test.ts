@@ -3,7 +3,7 @@ import { Admissions } from '@hedgerow/core/membership';
 import { beforeEach, expect, test } from 'vitest';
 import type { TokenWish } from '../../contract/tokens.ts';
 import { type AgentKey, keyFromSeed, signerOf, verify } from '../keys/index.ts';
-import { signBearing } from './invitation.ts';
+import { signBearerProof } from './invitation.ts';
 import { invite } from './issue.ts';
 import { validateInvitation } from './judge.ts';
 
@@ -31,7 +31,7 @@ function judged(
   signed: Uint8Array,
   { member = newcomer, named = newcomer, nowMs = madeAtMs, here = network } = {},
 ): string {
-  const proof = signBearing(signerOf(bearer), named.member);
+  const proof = signBearerProof(signerOf(bearer), named.member);
   const shown = { member: member.member, signed, proof };
   const result = validateInvitation(shown, { network: here, nowMs, admissions, verify });
   return result.ok ? `as ${result.value.role}` : result.error.code;

@@ -2,20 +2,20 @@
 import { ok, type Result, refuse } from '@hedgerow/core';
 import type { MemberId, NetworkId, Verify } from '@hedgerow/core/crypto';
 import type { Admissions } from '@hedgerow/core/membership';
-import { decodeInvitation, type Invitation, isBorneBy, isSigned } from './invitation.ts';
+import { decodeInvitation, type Invitation, isSigned, verifyBearerProof } from './invitation.ts';
 
 /** The tolerated difference between the clocks of a token's issuer and the node that checks it. */
 const maxClockSkewMs = 600_000;
 
 /** The joining node, and the invitation and proof of possession that it presents. */
-interface Shown {
+interface JoinCredentials {
   readonly member: MemberId;
   readonly signed: Uint8Array;
   readonly proof: Uint8Array | undefined;
 }
 
 /** The state of the node that checks the invitation. */
-interface Known {
+interface ValidationContext {
   readonly network: NetworkId;
   readonly nowMs: number;
   readonly admissions: Pick<Admissions, 'isRevoked' | 'mayAdmit'>;
@@ -31,17 +31,17 @@ export const newTokenAdvice =
  * `token-issuer`, `token-revoked`, `token-expired`, `clock`.
  */
 export function validateInvitation(
-  { member, signed, proof }: Shown,
-  { network, nowMs, admissions, verify }: Known,
+  { member, signed, proof }: JoinCredentials,
+  { network, nowMs, admissions, verify }: ValidationContext,
 ): Result<Invitation> {
-  const read = decodeInvitation(signed);
-  if (read === undefined || !isSigned(read, verify)) {
+  const decoded = decodeInvitation(signed);
+  if (decoded === undefined || !isSigned(decoded, verify)) {
     return refuse(
       'token-malformed',
       `The token was changed after it was signed. ${newTokenAdvice}`,
     );
   }
-  const { invitation, issuer } = read;
+  const { invitation, issuer } = decoded;
   if (invitation.network !== network) {
     return refuse('token-network', `The token is for another cluster, ${invitation.network}.`);
   }
@@ -51,22 +51,22 @@ export function validateInvitation(
       `The token was signed by ${issuer}, which is not or no longer allowed to admit a host as ${invitation.role}. ${newTokenAdvice}`,
     );
   }
-  if (admissions.isRevoked(invitation.id)) return revoked(invitation.id);
-  const isFor =
+  if (admissions.isRevoked(invitation.id)) return refuseRevoked(invitation.id);
+  const isEntitled =
     invitation.member === undefined
-      ? proof !== undefined && isBorneBy(invitation.id, member, proof, verify)
+      ? proof !== undefined && verifyBearerProof(invitation.id, member, proof, verify)
       : invitation.member === member;
-  if (!isFor) return refuse('token-member', foreignText(invitation, member));
+  if (!isEntitled) return refuse('token-member', wrongBearerText(invitation, member));
   return checkTimes(invitation, nowMs);
 }
 
 /** The refusal of a revoked token. */
-export function revoked(token: MemberId): Result<never> {
+export function refuseRevoked(token: MemberId): Result<never> {
   return refuse('token-revoked', `The token ${token} was revoked. ${newTokenAdvice}`);
 }
 
 /** The error message for a node, `other`, that presents a token without being its bearer or the member that it names. */
-export function foreignText({ member }: Invitation, other: MemberId): string {
+export function wrongBearerText({ member }: Invitation, other: MemberId): string {
   if (member === undefined) {
     return 'The token is incomplete. Copy the whole line again.';
   }

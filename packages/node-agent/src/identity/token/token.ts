@@ -24,7 +24,7 @@ export interface JoinToken {
 }
 
 /** A decoded token, with the terms of its invitation. */
-export interface ReadToken extends JoinToken {
+export interface DecodedToken extends JoinToken {
   readonly invitation: Invitation;
 }
 
@@ -41,10 +41,10 @@ const version = 2;
 const tokenPrefix = `hedgerow${version}-`;
 const maxTokenCharacters = 24 * 1024;
 /** The number of lines of the longest token when it is wrapped at 24 columns. */
-const maxPieces = 1024;
+const maxWrappedLines = 1024;
 
 const bytes32 = z.instanceof(Uint8Array).refine((bytes) => bytes.length === 32);
-const shape = z.tuple([
+const tokenSchema = z.tuple([
   bytes32,
   z.array(z.string().min(1).max(maxAddressChars)).min(1).max(maxDialAddresses),
   z.instanceof(Uint8Array).refine((bytes) => bytes.length <= maxInvitationBytes),
@@ -67,13 +67,13 @@ export function findToken(text: string): string {
   // Prefer a match whose prefix is followed by "h" and a capital letter. Every token begins that way, unlike a host
   // name such as hedgerow2-a.
   const start = starts.findLast(([, body]) => body !== undefined) ?? starts.at(-1);
-  return start === undefined ? text.trim() : joinPieces(text.slice(start.index));
+  return start === undefined ? text.trim() : joinWrappedLines(text.slice(start.index));
 }
 
 /** Reassembles a token that was wrapped over several lines, by appending words until the result decodes. */
-function joinPieces(text: string): string {
+function joinWrappedLines(text: string): string {
   let token = '';
-  for (const word of text.split(/[\s\\>\u200b]+/, maxPieces)) {
+  for (const word of text.split(/[\s\\>\u200b]+/, maxWrappedLines)) {
     const [piece = ''] = /^[\w-]*/.exec(word) ?? [];
     token += piece;
     if (piece !== word || token.length > maxTokenCharacters) break;
@@ -83,9 +83,9 @@ function joinPieces(text: string): string {
 }
 
 /** Reads a token out of a text, as `findToken` does. Refusals: `token-malformed`, `token-version`, `token-truncated`. */
-export function decodeToken(text: string): Result<ReadToken> {
+export function decodeToken(text: string): Result<DecodedToken> {
   const trimmed = findToken(text);
-  if (!trimmed.startsWith(tokenPrefix)) return refuseForeign(trimmed);
+  if (!trimmed.startsWith(tokenPrefix)) return refuseUnknownFormat(trimmed);
   const body = trimmed.slice(tokenPrefix.length);
   if (trimmed.length > maxTokenCharacters) {
     return refuse(
@@ -99,20 +99,20 @@ export function decodeToken(text: string): Result<ReadToken> {
   if (!Buffer.from(checksum([psk, dial, signed, bearer])).equals(sum)) {
     return refuseTruncated('does not match its checksum');
   }
-  const read = decodeInvitation(signed);
-  if (read === undefined) {
+  const decoded = decodeInvitation(signed);
+  if (decoded === undefined) {
     return refuse(
       'token-malformed',
       'This token contains no valid invitation. Run "hedgerow token create" on a host of the cluster to get a new one.',
     );
   }
-  const { invitation } = read;
+  const { invitation } = decoded;
   return ok({ psk, dial, signed, invitation, ...(bearer === null ? {} : { bearer }) });
 }
 
-function decodeFields(body: string): z.infer<typeof shape> | undefined {
+function decodeFields(body: string): z.infer<typeof tokenSchema> | undefined {
   try {
-    const parsed = shape.safeParse(decode(Buffer.from(body, 'base64url'), { strict: true }));
+    const parsed = tokenSchema.safeParse(decode(Buffer.from(body, 'base64url'), { strict: true }));
     return parsed.success ? parsed.data : undefined;
   } catch {
     return undefined;
@@ -123,15 +123,15 @@ function checksum(fields: readonly unknown[]): Uint8Array {
   return Uint8Array.from(createHash('sha256').update(encode(fields)).digest().subarray(0, 4));
 }
 
-function refuseForeign(text: string): Result<never> {
+function refuseUnknownFormat(text: string): Result<never> {
   if (text === '') {
     return refuse('token-malformed', 'There is no token: the input is empty.');
   }
-  const other = /^hedgerow(\d+)-/.exec(text)?.[1];
-  if (other !== undefined) {
+  const otherVersion = /^hedgerow(\d+)-/.exec(text)?.[1];
+  if (otherVersion !== undefined) {
     return refuse(
       'token-version',
-      `This token has format ${other}, and this program reads format ${version}. Use the same release of Hedgerow on all hosts.`,
+      `This token has format ${otherVersion}, and this program reads format ${version}. Use the same release of Hedgerow on all hosts.`,
     );
   }
   return refuse(

@@ -7,7 +7,7 @@ import { isIP } from 'node:net';
 import { ok, type Result, refuse } from '@hedgerow/core';
 import type { NetworkId } from '@hedgerow/core/crypto';
 import { archiveMember, type Born } from '../../../agent/index.ts';
-import { decodeToken, type ReadToken, tokenText } from '../../../identity/token/index.ts';
+import { type DecodedToken, decodeToken, tokenText } from '../../../identity/token/index.ts';
 import {
   type Nodes,
   readAgentNodes,
@@ -138,7 +138,7 @@ function agentMultiaddrs(dial: readonly string[], hosts: readonly string[]): rea
 async function redirectToken(
   manager: Manager,
   secret: Secret,
-  token: ReadToken,
+  token: DecodedToken,
   remaining: Roster['bindings'],
   nodes: Nodes,
 ): Promise<Result<unknown>> {
@@ -160,7 +160,7 @@ async function redirectToken(
 async function setTokenAddresses(
   { client, log }: Manager,
   secret: Secret,
-  token: ReadToken,
+  token: DecodedToken,
   dial: readonly string[],
 ): Promise<Result<unknown>> {
   const text = tokenText({ ...token, dial });

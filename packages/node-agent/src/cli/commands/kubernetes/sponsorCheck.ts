@@ -1,13 +1,13 @@
 /** Finds out whether an agent of a token's cluster still runs, without joining it. */
 import { ok } from '@hedgerow/core';
 import { createKey } from '../../../identity/keys/index.ts';
-import type { ReadToken } from '../../../identity/token/index.ts';
+import type { DecodedToken } from '../../../identity/token/index.ts';
 
 const maxProbes = 16;
 
 /** The first of these multiaddrs at which a member of the token's cluster answers. */
 export async function findReachableSponsor(
-  { psk, invitation: { network } }: ReadToken,
+  { psk, invitation: { network } }: DecodedToken,
   multiaddrs: readonly string[],
 ): Promise<string | undefined> {
   const { requestJoin } = await import('../../../transport/index.ts');

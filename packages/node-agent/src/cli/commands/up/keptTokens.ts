@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { ok, type Result } from '@hedgerow/core';
 import { callAgent, type TokenRequest } from '../../../api/index.ts';
 import type { TokenReport } from '../../../contract/tokens.ts';
-import { decodeToken, encodeToken, type ReadToken } from '../../../identity/token/index.ts';
+import { type DecodedToken, decodeToken, encodeToken } from '../../../identity/token/index.ts';
 import { removeDurably, writeDurably } from '../../../support/disk.ts';
 import { textOrEmpty } from '../../../support/files.ts';
 import type { Config } from '../../config/index.ts';
@@ -15,7 +15,7 @@ import type { TokenTerms } from './nextHost.ts';
 /** A token with less time left is not printed again: 12 hours, half of its lifetime. */
 const minLifetimeMs = 12 * 3_600_000;
 
-interface UsableToken extends ReadToken {
+interface UsableToken extends DecodedToken {
   /** How many more hosts may join with it. Undefined if it has no use limit. */
   readonly usesLeft: number | undefined;
 }
@@ -74,7 +74,7 @@ function isReusable(
 }
 
 /** Asks for the same invitation with the agent's current addresses and pre-shared key, which may have changed. */
-function reprintRequest({ signed, bearer }: ReadToken): TokenRequest {
+function reprintRequest({ signed, bearer }: DecodedToken): TokenRequest {
   const base64 = (bytes: Uint8Array): string => Buffer.from(bytes).toString('base64');
   return { prepared: { signed: base64(signed), ...(bearer && { bearer: base64(bearer) }) } };
 }
