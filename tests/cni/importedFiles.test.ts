@@ -155,7 +155,7 @@ describe.skipIf(requires({ binaries: [hostLocal] }))('an imported host-local net
 
     const old = must(readOldNetwork(path, 'host-local'));
     const addresses = ipsOf(before).map(bare).sort();
-    expect(must(readLeases(old)).held.map(bare).sort()).toEqual(addresses);
+    expect(must(readLeases(old)).entries.map(bare).sort()).toEqual(addresses);
     expect(
       addresses.filter(
         (each) => !old.space.some((part) => contains(part, must(parseAddress(each)))),

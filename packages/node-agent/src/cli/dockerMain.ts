@@ -3,7 +3,11 @@
  * the full `hedgerow` program if the user may have set any.
  */
 import { defaultRunDir } from '@hedgerow/core/claims';
-import { defaultCheckIntervalMs, defaultEngine, runDriver } from '../integrations/docker/index.ts';
+import {
+  defaultCheckIntervalMs,
+  defaultEngineSocket,
+  runDriver,
+} from '../integrations/docker/index.ts';
 import { defaultStateDir } from './config/places.ts';
 import { processIo, writeLine } from './io.ts';
 import { isDefaultStart } from './plainStart.ts';
@@ -25,7 +29,7 @@ const log = {
 };
 
 if (isDefaultStart(process.argv.slice(2), process.env)) {
-  const paths = { runDir: defaultRunDir, stateDir: defaultStateDir, engine: defaultEngine };
+  const paths = { runDir: defaultRunDir, stateDir: defaultStateDir, engine: defaultEngineSocket };
   const result = await runDriver(
     { ...paths, checkIntervalMs: defaultCheckIntervalMs, log },
     processIo().untilStopped,

@@ -1,6 +1,6 @@
 /** Docker 28 and older tell the driver only a container's MAC address, so commands ask this host's Docker for the name. */
 import { readAllNetworks } from '../integrations/docker/engine.ts';
-import { defaultEngine } from '../integrations/docker/places.ts';
+import { defaultEngineSocket } from '../integrations/docker/places.ts';
 
 type Row = { readonly container: string; readonly pod?: string };
 
@@ -22,7 +22,7 @@ export function isMac(container: string): boolean {
 export async function withDockerNames<T extends Row & { readonly address?: string }>(
   rows: readonly T[],
 ): Promise<readonly (T & Row)[]> {
-  const networks = rows.some(isUnnamed) ? await readAllNetworks(defaultEngine) : undefined;
+  const networks = rows.some(isUnnamed) ? await readAllNetworks(defaultEngineSocket) : undefined;
   const endpoints = networks?.ok
     ? [...networks.value.values()].flatMap((each) => each.endpoints)
     : [];

@@ -3,7 +3,7 @@ import { refuse } from '@hedgerow/core';
 import { durationText, parseDuration } from '@hedgerow/core/pool';
 import {
   defaultCheckIntervalMs,
-  defaultEngine,
+  defaultEngineSocket,
   defaultSocket,
 } from '../../integrations/docker/places.ts';
 import type { CommandSpec } from './types.ts';
@@ -24,7 +24,7 @@ export const docker: CommandSpec = {
         '--socket <path>',
         `socket on which the driver listens (default: the socket that systemd passes, or ${defaultSocket})`,
       )
-      .option('--engine <path>', 'socket of the Docker API', defaultEngine)
+      .option('--engine <path>', 'socket of the Docker API', defaultEngineSocket)
       .option(
         '--look-every <time>',
         'interval between checks for allocations that Docker no longer uses',

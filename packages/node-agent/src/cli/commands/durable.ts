@@ -6,7 +6,7 @@ import { agentSocketPath, startWaitMs, wasJustStarted } from '@hedgerow/core/int
 import { nodeHost } from '../../allocator/ground.ts';
 import { callAgent } from '../../api/index.ts';
 import type { DurableAllocation } from '../../contract/durable.ts';
-import { supplyOf } from '../../integrations/restart/retry.ts';
+import { blockAvailability } from '../../integrations/restart/retry.ts';
 import { answers } from '../../support/sockets.ts';
 import { printAnswer } from '../ask.ts';
 import { collect } from '../options.ts';
@@ -25,7 +25,7 @@ const notUtf8Refusal = refuse(
 async function waitForAgentStart(runDir: string): Promise<void> {
   const deadlineMs = performance.now() + startWaitMs;
   while (performance.now() < deadlineMs && wasJustStarted(nodeHost, runDir)) {
-    if (supplyOf(runDir) !== 'none' && (await answers(agentSocketPath(runDir)))) return;
+    if (blockAvailability(runDir) !== 'none' && (await answers(agentSocketPath(runDir)))) return;
     await sleep(100);
   }
 }

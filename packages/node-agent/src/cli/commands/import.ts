@@ -3,12 +3,12 @@ import { dirname, resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ok, type Result, refuse } from '@hedgerow/core';
 import type { Command } from 'commander';
-import { defaultEngine } from '../../integrations/docker/places.ts';
+import { defaultEngineSocket } from '../../integrations/docker/places.ts';
 import type {
   CniNetwork,
+  ImportSite,
   Outcome,
   Plan,
-  Site,
   Source,
   WayBack,
 } from '../../integrations/import/index.ts';
@@ -75,11 +75,11 @@ const importDocker: CommandSpec = {
   setUp: (command) => {
     commonOptions(command)
       .option('--network <name>', 'the Docker network')
-      .option('--engine <path>', "socket of Docker's API", defaultEngine);
+      .option('--engine <path>', "socket of Docker's API", defaultEngineSocket);
     addAuthorityOptions(command);
   },
   async run(context) {
-    const { network, engine = defaultEngine, undo } = context.command.opts<Flags>();
+    const { network, engine = defaultEngineSocket, undo } = context.command.opts<Flags>();
     if (network === undefined)
       return refuse('usage', 'Name the network with --network, as `docker network ls` lists it.');
     const { dockerSource, undoDocker } = await import('../../integrations/import/index.ts');
@@ -137,25 +137,25 @@ async function importCni(
   return printUndoResult(context, await undoNetwork(site, network, undoOptions(context)));
 }
 
-async function createImportSite({ config, command }: CommandContext): Promise<Site> {
+async function createImportSite({ config, command }: CommandContext): Promise<ImportSite> {
   const { openAllocator } = await import('../../allocator/index.ts');
   return {
     runDir: config.run,
     stateDir: config.state,
     ignoredNetworks: command.opts<Flags>().ignoreNetwork,
     allocatorOf: (network) => openAllocator({ network, runDir: config.run, isAdopting: true }),
-    placeFile: installFile,
+    installFile,
   };
 }
 
 async function runImport(
   context: CommandContext,
-  site: Site,
+  site: ImportSite,
   source: Source,
 ): Promise<Result<unknown>> {
   const { yes, partly, force } = context.command.opts<Flags>();
   if (force) return refuse('usage', '--force only applies to --undo. Did you mean --partly?');
-  const { planText, refusalsIn, takeOver, withDuplicatesElsewhere } = await import(
+  const { planText, countRefusals, takeOver, withRemoteDuplicates } = await import(
     '../../integrations/import/index.ts'
   );
   const firstPlan = await source.plan();
@@ -163,8 +163,8 @@ async function runImport(
     firstPlan.ok && firstPlan.value.steps.some(({ state }) => state === 'refused');
   const localPlan = hasRefusedStep ? await sleep(replanDelayMs).then(source.plan) : firstPlan;
   if (!localPlan.ok) return localPlan;
-  const plan = await withDuplicatesElsewhere(site, localPlan.value);
-  const refusalCount = partly ? 0 : refusalsIn(plan);
+  const plan = await withRemoteDuplicates(site, localPlan.value);
+  const refusalCount = partly ? 0 : countRefusals(plan);
   const problems = refusalCount === 1 ? 'the problem' : `the ${refusalCount} problems`;
   const refusal = `Nothing was changed. Resolve ${problems} marked REFUSE, or add --partly to do the rest.`;
   const lastLine = refusalCount > 0 ? `${refusal} Then add --yes.` : dryRunText;

@@ -4,11 +4,11 @@ import { accessSync, constants } from 'node:fs';
 import { dirname } from 'node:path';
 import { type Result, refuse } from '@hedgerow/core';
 import type {
-  Division,
   ExportPlan,
   Imported,
+  NodeDirectories,
   NodeExport,
-  Places,
+  SpaceDivision,
 } from '../../integrations/release623671a/index.ts';
 import { fileErrorText } from '../../support/fileErrorText.ts';
 import { plural } from '../../support/text.ts';
@@ -71,14 +71,14 @@ export const importV010: CommandSpec = {
     if (chosen.length !== 1) return refuse('usage', `Name one of the three steps:\n${stepsHelp}`);
     if (gone !== undefined && found === undefined)
       return refuse('usage', '--gone goes with --found.');
-    const { importedHere } = await import('../../integrations/release623671a/index.ts');
-    if (importedHere(context.config.state)) return printAlreadyImported(context);
+    const { isAlreadyImported } = await import('../../integrations/release623671a/index.ts');
+    if (isAlreadyImported(context.config.state)) return printAlreadyImported(context);
     if (file !== undefined) return exportStep(context, file);
     return found === undefined ? joinStep(context) : foundingStep(context, found, gone ?? []);
   },
 };
 
-function nodeDirectories({ config }: CommandContext): Places {
+function nodeDirectories({ config }: CommandContext): NodeDirectories {
   return { stateDir: config.state, runDir: config.run };
 }
 
@@ -129,7 +129,7 @@ async function foundingStep(
   files: readonly string[],
   gone: readonly string[],
 ): Promise<Result<unknown>> {
-  const { divide, foundFromExports, readExport } = await import(
+  const { divideSpace, foundFromExports, readExport } = await import(
     '../../integrations/release623671a/index.ts'
   );
   const exports: NodeExport[] = [];
@@ -138,7 +138,7 @@ async function foundingStep(
     if (!read.ok) return read;
     exports.push(read.value);
   }
-  const division = divide(exports, gone);
+  const division = divideSpace(exports, gone);
   if (!division.ok) return division;
   const node = await foundFromExports(nodeDirectories(context), division.value, isDryRun(context));
   if (!node.ok) return node;
@@ -164,8 +164,8 @@ ${each.token}`,
   );
 }
 
-function divisionText({ cluster, founders, unclaimed }: Division): string {
-  const prefixesText = (parts: Division['unclaimed']): string =>
+function divisionText({ cluster, founders, unclaimed }: SpaceDivision): string {
+  const prefixesText = (parts: SpaceDivision['unclaimed']): string =>
     parts.map(({ prefix }) => prefix).join(' ') || 'nothing';
   const lines = founders.map(
     ({ name, member, prefixes }) => `  ${name || member}: ${prefixesText(prefixes)}`,

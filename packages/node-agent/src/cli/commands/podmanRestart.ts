@@ -3,11 +3,11 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { ok, refuse } from '@hedgerow/core';
 import {
   type Exec,
-  findWaiting,
+  findWaitingContainers,
   runsToResume,
-  startWaiting,
+  startWaitingContainers,
 } from '../../integrations/restart/podman.ts';
-import { Retry, supplyOf, tickMs } from '../../integrations/restart/retry.ts';
+import { blockAvailability, Retry, tickMs } from '../../integrations/restart/retry.ts';
 import { readRecord, writeRecord } from '../../integrations/restart/shutdownRecord.ts';
 import { StartLog } from '../../integrations/restart/startLog.ts';
 import { runProgram } from '../../support/programs.ts';
@@ -40,7 +40,7 @@ export const podmanRestart: CommandSpec = {
       const runs = await runsToResume(exec, recorded.value);
       return runs.ok ? writeRecord(config.state, runs.value) : runs;
     }
-    const found = await findWaiting(exec, recorded.value);
+    const found = await findWaitingContainers(exec, recorded.value);
     if (!found.ok) return found;
     const { createLog } = await import('../createLog.ts');
     const log = createLog(config.logLevel);
@@ -48,10 +48,10 @@ export const podmanRestart: CommandSpec = {
     log.info({ containers: waiting.map(({ Name }) => Name) }, 'containers to start');
     const startLog = new StartLog(log);
     const attempt = async (): Promise<boolean> => {
-      waiting = await startWaiting(exec, waiting, startLog);
+      waiting = await startWaitingContainers(exec, waiting, startLog);
       return waiting.length === 0;
     };
-    const retry = new Retry(() => supplyOf(config.run), attempt);
+    const retry = new Retry(() => blockAvailability(config.run), attempt);
     while (waiting.length > 0) {
       await retry.tick();
       await sleep(tickMs);

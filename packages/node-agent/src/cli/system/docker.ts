@@ -5,7 +5,7 @@ import { overlaps, prefixOf } from '@hedgerow/core/address';
 import type { PoolReport } from '../../contract/pools.ts';
 import { bridgeName, tunnelDevice } from '../../host/network/index.ts';
 import { parseJsonRows } from '../../host/network/kernel/runIp.ts';
-import { defaultEngine, defaultSocket } from '../../integrations/docker/places.ts';
+import { defaultEngineSocket, defaultSocket } from '../../integrations/docker/places.ts';
 import { fitsPool } from '../../integrations/docker/poolId.ts';
 import { familyOf } from '../../support/addresses.ts';
 import { backendOptions, checkBackend, missingOption } from './dockerFirewall.ts';
@@ -49,7 +49,7 @@ const snapAdvice =
 function hasDaemon(host: Host): boolean {
   if (host.isInstalled('dockerd') || ['/run/docker.pid', snapCommand].some(host.exists))
     return true;
-  return host.isInstalled('docker') && typeof host.contentAt(defaultEngine) === 'string';
+  return host.isInstalled('docker') && typeof host.contentAt(defaultEngineSocket) === 'string';
 }
 
 /** Describes this host's Docker and its networks. Returns an empty list if Docker's daemon is not installed. */

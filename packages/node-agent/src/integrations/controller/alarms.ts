@@ -8,7 +8,7 @@ import type { NodeAlarm, PeerStatus, Status } from '../../contract/status.ts';
 export type AlarmsByNode = ReadonlyMap<string, readonly NodeAlarm[]>;
 
 /** The number of concurrent queries, and of members per poll for which the agent opens a connection. */
-const batch = 8;
+const batchSize = 8;
 
 /**
  * Returns a function that polls members for their alarms. Each call asks all connected members. In a large cluster it
@@ -17,30 +17,30 @@ const batch = 8;
 export function createAlarmPoll(
   queryAlarms: (member: MemberId) => Promise<readonly NodeAlarm[] | undefined>,
 ): (status: Pick<Status, 'name' | 'peers' | 'alarms'>) => Promise<AlarmsByNode> {
-  let lastVisited = '';
+  let lastPolled = '';
   return async ({ name: self, peers: all, alarms: own }) => {
     const found = new Map<string, readonly NodeAlarm[]>([[self, own]]);
     const add = (name: string, alarms: readonly NodeAlarm[] | undefined): void => {
       if (alarms !== undefined) found.set(name, [...(found.get(name) ?? []), ...alarms]);
     };
     // Skip a former member whose name a current member has. After a rejoin, the Node belongs to the new member.
-    const taken = new Set([self, ...all.filter(isAdmitted).map(({ name }) => name)]);
-    const peers = all.filter((peer) => isAdmitted(peer) || !taken.has(peer.name));
+    const currentNames = new Set([self, ...all.filter(isAdmitted).map(({ name }) => name)]);
+    const peers = all.filter((peer) => isAdmitted(peer) || !currentNames.has(peer.name));
     // Raise the alarm for each revoked node here. Members reject its connections, so it cannot report that itself.
     for (const { name, revoked } of peers)
       if (revoked) add(name, [alarm('revoked', 'revoked', {})]);
-    const askable = peers.filter(({ revoked }) => !revoked);
-    const apart = askable.filter((peer) => peer.apart);
+    const queryable = peers.filter(({ revoked }) => !revoked);
+    const unconnected = queryable.filter((peer) => peer.apart);
     // Poll the unconnected members in rotation, continuing after the last one polled. The status lists peers in the
     // order of their ids.
-    const later = apart.filter(({ member }) => member > lastVisited);
-    const visited = [...new Set([...later, ...apart])].slice(0, batch);
-    lastVisited = visited.at(-1)?.member ?? '';
-    const targets = [...visited, ...askable.filter(({ connected }) => connected)];
-    for (let at = 0; at < targets.length; at += batch) {
-      const some = targets.slice(at, at + batch);
-      const answers = await Promise.all(some.map(({ member }) => queryAlarms(member)));
-      for (const [index, { name }] of some.entries()) add(name, answers[index]);
+    const afterCursor = unconnected.filter(({ member }) => member > lastPolled);
+    const onDemandPeers = [...new Set([...afterCursor, ...unconnected])].slice(0, batchSize);
+    lastPolled = onDemandPeers.at(-1)?.member ?? '';
+    const targets = [...onDemandPeers, ...queryable.filter(({ connected }) => connected)];
+    for (let at = 0; at < targets.length; at += batchSize) {
+      const chunk = targets.slice(at, at + batchSize);
+      const answers = await Promise.all(chunk.map(({ member }) => queryAlarms(member)));
+      for (const [index, { name }] of chunk.entries()) add(name, answers[index]);
     }
     return found;
   };

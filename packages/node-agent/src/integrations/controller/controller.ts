@@ -13,8 +13,8 @@ import { createAlarmPoll } from './alarms.ts';
 import {
   createDepartures,
   type DepartureOptions,
-  type MemoryStore,
-  noNodes,
+  noNodesMessage,
+  type TimerStore,
 } from './departures.ts';
 import { createReporter, type Reporter } from './events.ts';
 import { openLease } from './lease.ts';
@@ -33,70 +33,70 @@ export interface ControllerOptions extends DepartureOptions {
 /** The duration of the Lease, in poll intervals. After that, another replica takes over. */
 const leaseIntervals = 3;
 /** The controller counts as stuck after this long without progress. Each of its calls has a shorter deadline. */
-const stuckMs = 300_000;
+const stuckTimeoutMs = 300_000;
 /** The minimum time between writes of one series of Events, in poll intervals. */
 const eventGapIntervals = 4;
 
 /** The controller's state between polls. */
-interface Run {
+interface ControllerState {
   readonly options: ControllerOptions;
-  readonly lease: MemoryStore;
+  readonly lease: TimerStore;
   readonly nodes: () => Nodes | undefined;
   /** The agent's status at the last poll, while this controller holds the Lease. */
-  acting: Status | undefined;
+  leaderStatus: Status | undefined;
   /** Why the last poll failed. */
   failure: string | undefined;
-  progressMs: number;
+  lastProgressMs: number;
 }
 
 /** Runs the controller until `options.signal` aborts. Code: `http`. */
 export async function runController(options: ControllerOptions): Promise<Result<undefined>> {
   const { client, log, checkIntervalMs, signal, health } = options;
   const holder = `${hostname()}_${randomBytes(4).toString('hex')}`;
-  const run: Run = {
+  const state: ControllerState = {
     options,
     lease: openLease(client, options.lease, holder, leaseIntervals * checkIntervalMs),
     nodes: watchNodes(client, signal, (problem) => log.warn({}, problem)),
-    acting: undefined,
-    failure: noNodes,
-    progressMs: performance.now(),
+    leaderStatus: undefined,
+    failure: noNodesMessage,
+    lastProgressMs: performance.now(),
   };
   const notLive = (): string | undefined =>
-    performance.now() - run.progressMs > checkIntervalMs + stuckMs
+    performance.now() - state.lastProgressMs > checkIntervalMs + stuckTimeoutMs
       ? 'the controller is stuck'
       : undefined;
-  const probes = health && (await serveProbes(health, { notLive, notReady: () => run.failure }));
+  const probes = health && (await serveProbes(health, { notLive, notReady: () => state.failure }));
   if (probes?.ok === false) return probes;
   log.info({ holder, healthPort: probes?.value.port }, 'watching Kubernetes Nodes');
   try {
-    await Promise.all([runCheckLoop(run), options.hasEvents && keepReporting(run)]);
+    await Promise.all([runCheckLoop(state), options.hasEvents && runReportLoop(state)]);
   } finally {
     probes?.value.close();
   }
   return ok(undefined);
 }
 
-async function runCheckLoop(run: Run): Promise<void> {
-  const { log, checkIntervalMs, signal } = run.options;
+async function runCheckLoop(state: ControllerState): Promise<void> {
+  const { log, checkIntervalMs, signal } = state.options;
   const logFailure = createProblemLogger(log);
-  const seen = (): { nodes: Nodes } | undefined => {
-    const nodes = run.nodes();
+  const observeNodes = (): { nodes: Nodes } | undefined => {
+    const nodes = state.nodes();
     return nodes && { nodes };
   };
-  const check = createDepartures(run.options, run.lease, seen, () => {
-    run.progressMs = performance.now();
+  const check = createDepartures(state.options, state.lease, observeNodes, () => {
+    state.lastProgressMs = performance.now();
   });
   while (!signal.aborted) {
     const result = await check();
     if (signal.aborted) return;
-    run.progressMs = performance.now();
-    run.acting = result.ok ? result.value : undefined;
-    run.failure = result.ok ? undefined : result.error.message;
+    state.lastProgressMs = performance.now();
+    state.leaderStatus = result.ok ? result.value : undefined;
+    state.failure = result.ok ? undefined : result.error.message;
     // While the list of Nodes is unavailable, retry soon and log nothing. Such a poll sends no request, and the watch
     // logs its own failures.
-    const isBlind = run.failure === noNodes;
-    if (!isBlind) logFailure(run.failure === undefined ? [] : [run.failure]);
-    await pause(isBlind ? Math.min(checkIntervalMs, 1_000) : checkIntervalMs, signal);
+    const lacksNodes = state.failure === noNodesMessage;
+    if (!lacksNodes) logFailure(state.failure === undefined ? [] : [state.failure]);
+    await pause(lacksNodes ? Math.min(checkIntervalMs, 1_000) : checkIntervalMs, signal);
   }
 }
 
@@ -104,8 +104,8 @@ async function runCheckLoop(run: Run): Promise<void> {
  * Reports alarms as Events. It has its own loop, so that slow members or rejected Events never delay the renewal of the
  * Lease.
  */
-async function keepReporting(run: Run): Promise<void> {
-  const { client, runDir, log, checkIntervalMs, signal } = run.options;
+async function runReportLoop(state: ControllerState): Promise<void> {
+  const { client, runDir, log, checkIntervalMs, signal } = state.options;
   const logProblems = createProblemLogger(log);
   const poll = createAlarmPoll(async (member) => {
     if (signal.aborted) return undefined;
@@ -114,7 +114,7 @@ async function keepReporting(run: Run): Promise<void> {
   });
   let report: Reporter | undefined;
   while (!signal.aborted) {
-    const [status, nodes] = [run.acting, run.nodes()];
+    const [status, nodes] = [state.leaderStatus, state.nodes()];
     if (status === undefined) report = undefined;
     else if (nodes?.has(status.name)) {
       report ??= createReporter(client, eventGapIntervals * checkIntervalMs);

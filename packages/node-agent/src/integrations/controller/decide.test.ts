@@ -9,7 +9,7 @@ const here: NodeFacts = {
   uid: '',
   machineId: '',
   isDraining: false,
-  isOut: false,
+  isOutOfService: false,
   isLeaving: false,
 };
 const nothing: ForgetHistory = { gone: {}, forgotten: {} };
@@ -71,7 +71,7 @@ test("the controller's wait before a forget restarts if the member was reachable
 
 test('the controller immediately forgets a member whose Node has the out-of-service taint, unless it is reachable', () => {
   const { nodes, forgets } = controller(peer('a'), peer('b', { connected: true }));
-  for (const name of ['a', 'b']) nodes.set(name, { ...here, isOut: true });
+  for (const name of ['a', 'b']) nodes.set(name, { ...here, isOutOfService: true });
   expect(forgets(0)).toEqual(['a']);
 });
 
@@ -99,9 +99,9 @@ test('the controller orders a member to leave if its Node requests that and the 
   const { nodes, look } = controller(peer('a', { connected: true }), peer('b'));
   for (const name of ['a', 'b']) nodes.set(name, { ...here, isLeaving: true });
   expect(look(0).leave.map(({ name }) => name)).toEqual(['a']);
-  expect(look(0).leavesHere).toBe(false);
+  expect(look(0).shouldSelfLeave).toBe(false);
   nodes.set('me', { ...here, isLeaving: true });
-  expect(look(0).leavesHere).toBe(true);
+  expect(look(0).shouldSelfLeave).toBe(true);
 });
 
 test('the controller forgets no member if its own Node is not listed, as in another Kubernetes cluster', () => {

@@ -24,24 +24,24 @@ export interface NodeObservation extends Observation {
 export interface Decision extends ReturnType<typeof dueToForget> {
   readonly leave: readonly PeerStatus[];
   /** The node of this controller's own agent is to leave too. */
-  readonly leavesHere: boolean;
+  readonly shouldSelfLeave: boolean;
 }
 
 /** Decides which members to forget and which must leave. Chooses none if the agent's own Node is missing. */
 export function decide(memory: ForgetHistory, observation: NodeObservation): Decision {
   const { nodes, deleted } = observation;
   // A replaced member gets a name of its own, because the policy skips members that share one.
-  const distinct = observation.status.peers.map((peer) =>
+  const renamedPeers = observation.status.peers.map((peer) =>
     deleted?.has(peer.member) ? { ...peer, name: peer.member } : peer,
   );
-  const status = { ...observation.status, peers: distinct };
+  const status = { ...observation.status, peers: renamedPeers };
   if (!nodes.has(status.name)) {
     const problem = `no Node has this agent's name, ${status.name}: no member is forgotten, because these Nodes may belong to another cluster`;
-    return { memory, forget: [], leave: [], leavesHere: false, problems: [problem] };
+    return { memory, forget: [], leave: [], shouldSelfLeave: false, problems: [problem] };
   }
   const verdict = dueToForget(memory, { ...observation, status }, ({ member, name }) => {
     const node = nodes.get(name);
-    if (node !== undefined) return node.isOut ? 'off' : 'present';
+    if (node !== undefined) return node.isOutOfService ? 'off' : 'present';
     return deleted?.has(member) || wasTracked(memory, member) ? 'absent' : 'untracked';
   });
   const { peers, duplicateNames } = uniquelyNamedPeers(status);
@@ -50,6 +50,6 @@ export function decide(memory: ForgetHistory, observation: NodeObservation): Dec
     ...verdict,
     // Include members that are `apart`, because sending the order opens an on-demand connection to them.
     leave: peers.filter(({ name, connected, apart }) => (connected || apart) && isLeaving(name)),
-    leavesHere: !duplicateNames.has(status.name) && isLeaving(status.name),
+    shouldSelfLeave: !duplicateNames.has(status.name) && isLeaving(status.name),
   };
 }

@@ -13,11 +13,11 @@ import { decide, type NodeObservation } from './decide.ts';
 import { createProblemLogger } from './sayOnce.ts';
 
 /** Where the timers are kept. Codes: those of the client. */
-export interface MemoryStore {
+export interface TimerStore {
   /** Returns the stored state, or undefined while another process is in charge of it. */
   read(): Promise<Result<ForgetHistory | undefined>>;
   /** Replaces the state that `read` returned. False if another process wrote it first. */
-  hold(memory: ForgetHistory): Promise<Result<boolean>>;
+  write(memory: ForgetHistory): Promise<Result<boolean>>;
 }
 
 /** What the departures need. */
@@ -32,16 +32,16 @@ export interface DepartureOptions {
   /** Signs an order to forget a member or to make it leave. Returns no order if the agent's own role suffices. */
   readonly order: (
     member: MemberId,
-    what: 'forget' | 'leave',
+    action: 'forget' | 'leave',
   ) => Promise<Result<{ readonly order?: Encoded<Order> }>>;
   readonly log: Log;
 }
 
-/** The refusal of a check while `seen` returns nothing. */
-export const noNodes = 'the Kubernetes Nodes are not known: no watch is open';
+/** The refusal of a check while `observeNodes` returns nothing. */
+export const noNodesMessage = 'the Kubernetes Nodes are not known: no watch is open';
 
 /** The interval between orders to forget the same member, which guardians refuse while they can reach it. */
-const againMs = 300_000;
+const forgetRetryIntervalMs = 300_000;
 /** At most this many intervals count between two checks, because a suspended process observed nothing meanwhile. */
 const maxCountedIntervals = 3;
 
@@ -51,17 +51,17 @@ const maxCountedIntervals = 3;
  */
 export function createDepartures(
   options: DepartureOptions,
-  store: MemoryStore,
-  seen: () => Pick<NodeObservation, 'nodes' | 'deleted'> | undefined,
+  store: TimerStore,
+  observeNodes: () => Pick<NodeObservation, 'nodes' | 'deleted'> | undefined,
   onOrder?: () => void,
 ): () => Promise<Result<Status | undefined>> {
   const { runDir, afterMs: forgetAfterMs, checkIntervalMs, signal, log } = options;
   const [logProblems, logRefusedLeave] = [createProblemLogger(log), createProblemLogger(log)];
-  const orderedMs = new Map<MemberId, number>();
+  const orderedAtMs = new Map<MemberId, number>();
   let lastMs: number | undefined;
 
-  async function check(passedMs: number): Promise<Result<Status | undefined>> {
-    if (seen() === undefined) return refuse('not-ready', noNodes);
+  async function check(elapsedMs: number): Promise<Result<Status | undefined>> {
+    if (observeNodes() === undefined) return refuse('not-ready', noNodesMessage);
     const memory = await store.read();
     if (!memory.ok) return memory;
     // Read the status after the store, which may take a minute. Without an agent, this process leaves the store to another.
@@ -69,28 +69,30 @@ export function createDepartures(
     if (!status.ok) return status;
     if (!/^(ready|isolated)$/.test(status.value.state))
       return refuse('not-ready', `the agent of this node is ${status.value.state}`);
-    const known = seen();
-    if (known === undefined) return refuse('not-ready', noNodes);
+    const observed = observeNodes();
+    if (observed === undefined) return refuse('not-ready', noNodesMessage);
     if (memory.value === undefined) return ok(undefined);
     const decided = decide(memory.value, {
-      ...known,
+      ...observed,
       status: status.value,
-      elapsedMs: passedMs,
+      elapsedMs,
       forgetAfterMs,
     });
-    const held = await store.hold(decided.memory);
-    if (!held.ok || !held.value) return held.ok ? ok(undefined) : held;
+    const written = await store.write(decided.memory);
+    if (!written.ok || !written.value) return written.ok ? ok(undefined) : written;
     logProblems(decided.problems);
     const orders = [
-      ...decided.leave.map((peer) => () => haveLeave(options, peer)),
-      ...decided.forget.map((peer) => () => forget(options, peer, orderedMs)),
+      ...decided.leave.map((peer) => () => orderLeave(options, peer)),
+      ...decided.forget.map((peer) => () => forget(options, peer, orderedAtMs)),
     ];
     for (const order of orders) {
       onOrder?.();
       if (!signal.aborted) await order();
     }
     // This node leaves last, because a leaving agent gives no more orders.
-    const left = decided.leavesHere ? await callAgent(runDir, 'POST /v1/leave') : ok(undefined);
+    const left = decided.shouldSelfLeave
+      ? await callAgent(runDir, 'POST /v1/leave')
+      : ok(undefined);
     // Only log a refused leave. Failing the check would stop the timers of deleted Nodes and the reports of alarms.
     logRefusedLeave(left.ok ? [] : [`this node cannot leave: ${left.error.message}`]);
     return status;
@@ -109,26 +111,27 @@ export function createDepartures(
 async function forget(
   { runDir, order, log, afterMs }: DepartureOptions,
   { member, name }: PeerStatus,
-  ordered: Map<MemberId, number>,
+  orderedAtMs: Map<MemberId, number>,
 ): Promise<void> {
   const nowMs = performance.now();
-  for (const [other, atMs] of ordered) if (nowMs - atMs >= againMs) ordered.delete(other);
-  const lastMs = ordered.get(member) ?? Number.NEGATIVE_INFINITY;
-  if (nowMs - lastMs < Math.min(againMs, afterMs)) return;
+  for (const [other, atMs] of orderedAtMs)
+    if (nowMs - atMs >= forgetRetryIntervalMs) orderedAtMs.delete(other);
+  const lastMs = orderedAtMs.get(member) ?? Number.NEGATIVE_INFINITY;
+  if (nowMs - lastMs < Math.min(forgetRetryIntervalMs, afterMs)) return;
   const before = await callAgent(runDir, 'GET /v1/forget', { member });
   if (before.ok && (before.value.isGone || before.value.state === 'running')) return;
   if (before.ok && before.value.state === 'refused')
     log.warn({ member, name }, `not forgotten: ${before.value.message}`);
-  ordered.set(member, nowMs);
+  orderedAtMs.set(member, nowMs);
   const signed = await order(member, 'forget');
   const body = { member, ...(signed.ok ? signed.value : {}) };
-  const begun = signed.ok ? await callAgent(runDir, 'POST /v1/forget', body) : signed;
-  if (begun.ok)
+  const started = signed.ok ? await callAgent(runDir, 'POST /v1/forget', body) : signed;
+  if (started.ok)
     log.info({ member, name }, `forgetting ${name}: its Node was deleted, and it is unreachable`);
-  else log.warn({ member, name }, `cannot forget ${name}: ${begun.error.message}`);
+  else log.warn({ member, name }, `cannot forget ${name}: ${started.error.message}`);
 }
 
-async function haveLeave(
+async function orderLeave(
   { runDir, order, log }: DepartureOptions,
   { member, name }: PeerStatus,
 ): Promise<void> {

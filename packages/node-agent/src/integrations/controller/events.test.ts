@@ -31,7 +31,7 @@ function cluster(...names: readonly string[]) {
     return ok(events.get(name));
   };
   const client = { namespace: 'hedgerow', request } as unknown as KubernetesClient;
-  const facts = { machineId: '', isDraining: false, isOut: false, isLeaving: false };
+  const facts = { machineId: '', isDraining: false, isOutOfService: false, isLeaving: false };
   const nodes = new Map(names.map((name) => [name, { ...facts, uid: `uid-${name}` }]));
   const start = () => {
     const report = createReporter(client, minute);

@@ -17,11 +17,11 @@ const raisedLabel = 'hedgerow.dev/raised-by';
 const codeLabel = 'hedgerow.dev/alarm';
 const component = 'hedgerow-controller';
 /** How often an unchanged warning is rewritten. Kubernetes deletes an Event an hour after its last update. */
-const repeatMs = 600_000;
+const refreshIntervalMs = 600_000;
 /** The most Event series (one per node and alarm code) that one report writes. The others follow in later reports. */
 const maxWrites = 20;
 /** The most characters of an Event's message. The API accepts 1,024. */
-const maxMessage = 1000;
+const maxMessageLength = 1000;
 
 /**
  * The fields of a Kubernetes Event (core/v1) that the controller reads. See
@@ -35,7 +35,7 @@ interface EventObject {
 }
 
 /** The Events of one node and code. */
-interface Series {
+interface EventSeries {
   readonly node: string;
   readonly code: string;
   /** The warning as last written; '' if unknown, undefined once cleared. */
@@ -51,21 +51,21 @@ export type Reporter = (alarms: AlarmsByNode, nodes: Nodes, nowMs: number) => Pr
 
 /**
  * Creates a reporter for one term as the active controller. It writes the Events of one node and alarm code at most
- * once in `quietMs`, however often the alarm flaps.
+ * once in `minIntervalMs`, however often the alarm flaps.
  */
-export function createReporter(client: KubernetesClient, quietMs: number): Reporter {
-  let known: Map<string, Series> | undefined;
+export function createReporter(client: KubernetesClient, minIntervalMs: number): Reporter {
+  let seriesByKey: Map<string, EventSeries> | undefined;
   return async (alarms, nodes, nowMs) => {
-    const read = known === undefined ? await readRaised(client) : ok(known);
+    const read = seriesByKey === undefined ? await readRaisedWarnings(client) : ok(seriesByKey);
     if (!read.ok) return read;
-    known = read.value;
-    for (const [key, { node }] of known) if (!nodes.has(node)) known.delete(key);
-    const wanted = messagesOf(alarms, nodes, known);
-    const due = [...known.values()].filter((series) => {
+    seriesByKey = read.value;
+    for (const [key, { node }] of seriesByKey) if (!nodes.has(node)) seriesByKey.delete(key);
+    const wanted = messagesOf(alarms, nodes, seriesByKey);
+    const due = [...seriesByKey.values()].filter((series) => {
       const message = wanted.get(series);
       if (!alarms.has(series.node)) return false;
-      if (message !== series.message) return nowMs - series.writtenMs >= quietMs;
-      return message !== undefined && nowMs - series.writtenMs >= repeatMs;
+      if (message !== series.message) return nowMs - series.writtenMs >= minIntervalMs;
+      return message !== undefined && nowMs - series.writtenMs >= refreshIntervalMs;
     });
     for (const series of due.sort((a, b) => a.writtenMs - b.writtenMs).slice(0, maxWrites)) {
       const message = wanted.get(series);
@@ -79,36 +79,44 @@ export function createReporter(client: KubernetesClient, quietMs: number): Repor
   };
 }
 
-const never = Number.MIN_SAFE_INTEGER;
+const neverWrittenMs = Number.MIN_SAFE_INTEGER;
 
-async function readRaised(client: KubernetesClient): Promise<Result<Map<string, Series>>> {
+async function readRaisedWarnings(
+  client: KubernetesClient,
+): Promise<Result<Map<string, EventSeries>>> {
   const selector = encodeURIComponent(`${raisedLabel}=${client.namespace}`);
   const path = `${eventsPath}?labelSelector=${selector}`;
   const list = await client.request<{ readonly items?: readonly EventObject[] }>('GET', path);
   if (!list.ok) return list;
-  const known = new Map<string, Series>();
+  const seriesByKey = new Map<string, EventSeries>();
   for (const { metadata, involvedObject } of list.value.items ?? []) {
     const [node, code] = [involvedObject?.name, metadata?.labels?.[codeLabel]];
-    if (node && code) known.set(`${node} ${code}`, { node, code, message: '', writtenMs: never });
+    if (node && code)
+      seriesByKey.set(`${node} ${code}`, { node, code, message: '', writtenMs: neverWrittenMs });
   }
-  return ok(known);
+  return ok(seriesByKey);
 }
 
-/** Returns the Event message for each node and alarm code that is raised. Adds new such series to `known`. */
+/** Returns the Event message for each node and alarm code that is raised. Adds new such series to `seriesByKey`. */
 function messagesOf(
   alarms: AlarmsByNode,
   nodes: Nodes,
-  known: Map<string, Series>,
-): ReadonlyMap<Series, string> {
-  const messages = new Map<Series, string>();
+  seriesByKey: Map<string, EventSeries>,
+): ReadonlyMap<EventSeries, string> {
+  const messages = new Map<EventSeries, string>();
   for (const [node, all] of alarms) {
     if (!nodes.has(node)) continue;
     for (const code of new Set(all.map(codeOf))) {
       const key = `${node} ${code}`;
-      const series = known.get(key) ?? { node, code, message: undefined, writtenMs: never };
-      known.set(key, series);
-      const ofCode = all.filter((each) => codeOf(each) === code);
-      messages.set(series, warningText(code, ofCode));
+      const series = seriesByKey.get(key) ?? {
+        node,
+        code,
+        message: undefined,
+        writtenMs: neverWrittenMs,
+      };
+      seriesByKey.set(key, series);
+      const sameCode = all.filter((each) => codeOf(each) === code);
+      messages.set(series, warningText(code, sameCode));
     }
   }
   return messages;
@@ -156,7 +164,7 @@ export function describeAlarm(alarm: NodeAlarm): {
 
 function warningText(code: string, alarms: readonly NodeAlarm[]): string {
   const title = managerTitles.get(code);
-  if (title === undefined) return alarmSummary(code, alarms, maxMessage);
+  if (title === undefined) return alarmSummary(code, alarms, maxMessageLength);
   return `${title}: ${printable(alarms[0]?.message)}. See docs/reference/kubernetes.md`;
 }
 
@@ -166,7 +174,7 @@ function warningText(code: string, alarms: readonly NodeAlarm[]): string {
  */
 async function write(
   client: KubernetesClient,
-  { node, code }: Series,
+  { node, code }: EventSeries,
   uid: string | undefined,
   message: string | undefined,
 ): Promise<Result<unknown>> {
@@ -175,8 +183,8 @@ async function write(
   const involvedObject = { apiVersion: 'v1', kind: 'Node', name: node, uid };
   const labels = { [codeLabel]: code };
   if (message !== undefined) {
-    const raised = { ...labels, [raisedLabel]: client.namespace };
-    return record(client, name, raised, { involvedObject, type: 'Warning', reason, message });
+    const raisedLabels = { ...labels, [raisedLabel]: client.namespace };
+    return record(client, name, raisedLabels, { involvedObject, type: 'Warning', reason, message });
   }
   const title = titleOf(code);
   const cleared = await record(client, `${name}-cleared`, labels, {

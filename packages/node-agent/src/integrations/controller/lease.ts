@@ -5,7 +5,7 @@
 import { ok } from '@hedgerow/core';
 import type { ForgetHistory } from '../../agent/forgetting/policy.ts';
 import type { KubernetesClient } from '../kubernetes/index.ts';
-import type { MemoryStore } from './departures.ts';
+import type { TimerStore } from './departures.ts';
 
 /** A Kubernetes Lease: https://kubernetes.io/docs/reference/kubernetes-api/cluster-resources/lease-v1/ */
 interface LeaseObject {
@@ -23,41 +23,41 @@ interface LeaseObject {
   };
 }
 
-const memoryKey = 'hedgerow.dev/memory';
+const timersAnnotation = 'hedgerow.dev/memory';
 
 /**
- * Gives a controller access to the Lease. `holder` is its unique name, and `forMs` is how long the Lease lasts without
+ * Gives a controller access to the Lease. `holder` is its unique name, and `durationMs` is how long the Lease lasts without
  * renewal.
  */
 export function openLease(
   client: KubernetesClient,
   name: string,
   holder: string,
-  forMs: number,
-): MemoryStore {
+  durationMs: number,
+): TimerStore {
   const path = `/apis/coordination.k8s.io/v1/namespaces/${client.namespace}/leases/${name}`;
-  let seen: LeaseObject = {};
+  let lastLease: LeaseObject = {};
   /** Measure expiry on this process's clock, because the holder's clock may be wrong. */
-  let unchanged = { text: '', sinceMs: 0 };
+  let lastChange = { text: '', sinceMs: 0 };
   return {
     async read() {
       const read = await client.request<LeaseObject>('GET', path);
       if (!read.ok) return read;
-      seen = read.value;
-      const { spec = {}, metadata = { name } } = seen;
+      lastLease = read.value;
+      const { spec = {}, metadata = { name } } = lastLease;
       const { holderIdentity = '', renewTime = '' } = spec;
       const text = `${holderIdentity} ${renewTime}`;
       const nowMs = performance.now();
-      if (text !== unchanged.text) unchanged = { text, sinceMs: nowMs };
-      const isFree = holderIdentity === '' || nowMs - unchanged.sinceMs > forMs;
+      if (text !== lastChange.text) lastChange = { text, sinceMs: nowMs };
+      const isFree = holderIdentity === '' || nowMs - lastChange.sinceMs > durationMs;
       if (holderIdentity !== holder && !isFree) return ok(undefined);
-      return ok(memoryIn(metadata.annotations?.[memoryKey], metadata.uid));
+      return ok(parseTimers(metadata.annotations?.[timersAnnotation], metadata.uid));
     },
-    async hold(memory) {
-      const { metadata = { name }, spec = {}, ...rest } = seen;
+    async write(memory) {
+      const { metadata = { name }, spec = {}, ...rest } = lastLease;
       const annotations = {
         ...metadata.annotations,
-        [memoryKey]: JSON.stringify({ ...memory, home: metadata.uid }),
+        [timersAnnotation]: JSON.stringify({ ...memory, home: metadata.uid }),
       };
       // Pad the time to microseconds, as the Kubernetes API requires.
       const now = new Date().toISOString().replace('Z', '000Z');
@@ -68,7 +68,7 @@ export function openLease(
         spec: {
           ...spec,
           holderIdentity: holder,
-          leaseDurationSeconds: Math.ceil(forMs / 1000),
+          leaseDurationSeconds: Math.ceil(durationMs / 1000),
           acquireTime: isNew ? now : spec.acquireTime,
           renewTime: now,
           leaseTransitions: (spec.leaseTransitions ?? 0) + (isNew ? 1 : 0),
@@ -84,17 +84,17 @@ export function openLease(
  * Parses the stored state. It reads as empty if it is malformed, or was written into another object than `uid`, as before a restore.
  * Tracking of all Nodes then starts again.
  */
-export function memoryIn(text: string | undefined, uid: string | undefined): ForgetHistory {
+export function parseTimers(text: string | undefined, uid: string | undefined): ForgetHistory {
   try {
     const { gone, forgotten, home = uid } = JSON.parse(text ?? '') as Record<string, unknown>;
     if (home !== uid) return { gone: {}, forgotten: {} };
-    return { gone: secondsIn(gone), forgotten: secondsIn(forgotten) };
+    return { gone: parseSecondsMap(gone), forgotten: parseSecondsMap(forgotten) };
   } catch {
     return { gone: {}, forgotten: {} };
   }
 }
 
-function secondsIn(value: unknown): Readonly<Record<string, number>> {
+function parseSecondsMap(value: unknown): Readonly<Record<string, number>> {
   const entries = Object.entries(value ?? {});
   return Object.fromEntries(
     entries.filter((entry): entry is [string, number] => Number.isFinite(entry[1])),

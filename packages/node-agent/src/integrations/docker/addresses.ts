@@ -16,19 +16,19 @@ import {
 import { withoutTaskId } from '@hedgerow/core/internal/podNames';
 import type { Allocation, Allocator, OpenPoolInfo, Wish } from '../../allocator/index.ts';
 import { noteAdd } from '../../rundir/addNotes.ts';
-import { supplyOf } from '../restart/retry.ts';
+import { blockAvailability } from '../restart/retry.ts';
 import type { Reservations } from './kept.ts';
-import { fitsPool, isOfRelease, type PoolId, parsePoolId } from './poolId.ts';
+import { fitsPool, isLegacyNetwork, type PoolId, parsePoolId } from './poolId.ts';
 import { gatewayLabel } from './pools.ts';
 import type { UnnamedContainers } from './previous.ts';
 import { retryNote } from './refused.ts';
-import { partIn, type RequestBody, textIn } from './said.ts';
+import { objectField, type RequestBody, stringField } from './said.ts';
 
 /** The state that the handlers of Docker's calls share. */
 export interface DriverState {
   readonly allocator: Allocator;
   readonly reservations: Reservations;
-  readonly unnamed: UnnamedContainers;
+  readonly unnamedContainers: UnnamedContainers;
   /** True if the last allocation failed because the agent was not started, or had not confirmed its blocks. */
   isAgentMissing: boolean;
   /** Called after each temporary refusal of an address. */
@@ -46,28 +46,30 @@ type Answer = Result<{ readonly Address: string; readonly Data: object }>;
 
 /** Allocates an address for a container, reserves a gateway or auxiliary address, or returns the pool's gateway. */
 export async function requestAddress(state: DriverState, body: RequestBody): Promise<Answer> {
-  const idText = textIn(body, 'PoolID');
-  if (idText === '') return refuseForNow(state, 'no-content', lostContent);
+  const idText = stringField(body, 'PoolID');
+  if (idText === '') return refuseTemporarily(state, 'no-content', lostBodyMessage);
   const id = parsePoolId(idText);
-  if (id === undefined) return refuse('bad-pool-id', strangeNetwork);
-  const options = partIn(body, 'Options');
-  const text = textIn(body, 'Address');
-  const mac = textIn(options, macOption);
+  if (id === undefined) return refuse('bad-pool-id', unknownNetworkMessage);
+  const options = objectField(body, 'Options');
+  const text = stringField(body, 'Address');
+  const mac = stringField(options, macOption);
   if (text === '' && mac === '') {
-    const isGateway = textIn(options, 'RequestAddressType') === gatewayLabel;
-    return isGateway ? gatewayOf(state, id) : refuse('no-mac', noMac);
+    const isGateway = stringField(options, 'RequestAddressType') === gatewayLabel;
+    return isGateway ? gatewayOf(state, id) : refuse('no-mac', noMacMessage);
   }
   const address = text === '' ? undefined : parseAddress(text);
   if (address?.ok === false) return address;
   if (mac !== '') return allocateAddress(state, id, options, address?.value);
-  return address === undefined ? refuse('no-mac', noMac) : keep(state, id, address.value);
+  return address === undefined
+    ? refuse('no-mac', noMacMessage)
+    : reserveAddress(state, id, address.value);
 }
 
-const lostContent =
+const lostBodyMessage =
   "The driver restarted during an address request, and Docker's retry does not identify the network: start the container again";
-const strangeNetwork =
+const unknownNetworkMessage =
   'This network was not created by this version of the driver: remove the network and create it again';
-const noMac =
+const noMacMessage =
   'Docker requested an address without stating its purpose. For a Swarm network, create a network ' +
   'with --config-only on each host, then the Swarm network with --config-from';
 
@@ -78,12 +80,16 @@ function gatewayOf({ allocator }: DriverState, { pool, prefix }: PoolId): Answer
   const gateway = pools.value.find(({ name }) => name === pool)?.gateway;
   if (gateway === undefined)
     return refuse('no-gateway', `Pool ${pool} has no gateway: specify one with --gateway`);
-  if (!isIn(prefix, gateway)) return outsidePool({ pool, prefix });
+  if (!containsAddress(prefix, gateway)) return refuseOutsidePool({ pool, prefix });
   return ok({ Address: `${gateway}/${prefix.length}`, Data: {} });
 }
 
 /** Reserves a gateway or auxiliary address on this host. Makes no claim, because every host requests the same one. */
-function keep({ allocator, reservations }: DriverState, id: PoolId, address: Address): Answer {
+function reserveAddress(
+  { allocator, reservations }: DriverState,
+  id: PoolId,
+  address: Address,
+): Answer {
   const { prefix, network } = id;
   const text = formatAddress(address);
   if (!contains(prefix, address)) {
@@ -105,21 +111,21 @@ async function allocateAddress(
   options: RequestBody,
   address: Address | undefined,
 ): Promise<Answer> {
-  const [mac, name] = [textIn(options, macOption), textIn(options, nameOption)];
+  const [mac, name] = [stringField(options, macOption), stringField(options, nameOption)];
   const requested = address && formatAddress(address);
   const reserved = state.reservations.all();
   if (requested !== undefined && reserved.has(requested)) {
     const why = 'is reserved by --gateway or --aux-address of a network on this host';
     return refuse('not-given', `${requested} ${why}`);
   }
-  const isRanged = id.range !== undefined && requested === undefined;
-  const outside = isRanged ? subtract(id.prefix, [id.range]) : [];
+  const usesIpRange = id.range !== undefined && requested === undefined;
+  const outside = usesIpRange ? subtract(id.prefix, [id.range]) : [];
   const stickyName = stickyNameOf(id, name, mac);
-  const beganMs = performance.now();
-  const lastingMac = mac.startsWith(generatedMac) ? undefined : mac;
+  const startedAtMs = performance.now();
+  const stableMac = mac.startsWith(generatedMacPrefix) ? undefined : mac;
   const isUnknown = name === '' && requested === undefined;
   const previousName = isUnknown
-    ? await state.unnamed.nameFor(id, lastingMac)
+    ? await state.unnamedContainers.nameFor(id, stableMac)
     : withoutTaskId(name);
   const allocated = await allocateInSubnet(state, id, {
     attachment: attachmentOf(id, mac),
@@ -130,11 +136,12 @@ async function allocateAddress(
     ...(stickyName === undefined ? {} : { stickyName }),
     ...(name === '' ? {} : { pod: name }),
   });
-  if (isUnknown) state.unnamed.answered(allocated.ok ? allocated.value[0]?.address : undefined);
-  noteAdd(state.allocator.runDir, { isGiven: allocated.ok, ms: performance.now() - beganMs });
+  if (isUnknown)
+    state.unnamedContainers.noteAnswer(allocated.ok ? allocated.value[0]?.address : undefined);
+  noteAdd(state.allocator.runDir, { isGiven: allocated.ok, ms: performance.now() - startedAtMs });
   if (!allocated.ok) {
     const { code, message } = allocated.error;
-    return isTemporary(state, code) ? refuseForNow(state, code, message) : allocated;
+    return isTemporary(state, code) ? refuseTemporarily(state, code, message) : allocated;
   }
   return ok({ Address: `${allocated.value[0]?.address}/${id.prefix.length}`, Data: {} });
 }
@@ -155,27 +162,27 @@ async function allocateInSubnet(
   };
   // The pool may grow, or the agent may start, while the first attempt waits.
   for (let attempt = 0; attempt < 2; attempt++) {
-    const known = readPool();
-    if (known && !fitsPool(prefix, known)) break;
-    const beyond = known ? subtract(prefixOf(known.prefix), [prefix]) : [];
-    const exclude = [...(request.exclude ?? []), ...beyond.map(formatPrefix)];
+    const initialPool = readPool();
+    if (initialPool && !fitsPool(prefix, initialPool)) break;
+    const outsideSubnet = initialPool ? subtract(prefixOf(initialPool.prefix), [prefix]) : [];
+    const exclude = [...(request.exclude ?? []), ...outsideSubnet.map(formatPrefix)];
     const allocated = await allocateWithAgent(state, { ...request, exclude });
     if (!allocated.ok) return allocated;
-    const used = known ?? readPool();
-    const isInside = allocated.value.every(({ address }) => isIn(prefix, address));
-    if (isInside && (used === undefined || fitsPool(prefix, used))) return allocated;
+    const usedPool = initialPool ?? readPool();
+    const isInside = allocated.value.every(({ address }) => containsAddress(prefix, address));
+    if (isInside && (usedPool === undefined || fitsPool(prefix, usedPool))) return allocated;
     const released = allocator.release({ attachment: request.attachment });
     if (!released.ok) return released;
   }
-  return outsidePool({ pool, prefix });
+  return refuseOutsidePool({ pool, prefix });
 }
 
-function isIn(prefix: PoolId['prefix'], text: string): boolean {
+function containsAddress(prefix: PoolId['prefix'], text: string): boolean {
   const address = parseAddress(text);
   return address.ok && contains(prefix, address.value);
 }
 
-function outsidePool({ pool, prefix }: Pick<PoolId, 'pool' | 'prefix'>): Result<never> {
+function refuseOutsidePool({ pool, prefix }: Pick<PoolId, 'pool' | 'prefix'>): Result<never> {
   return refuse(
     'outside',
     `The subnet ${formatPrefix(prefix)} of this network does not match pool ${pool} of this host's cluster: remove the network, and create it again`,
@@ -195,10 +202,12 @@ function attachmentOf({ network }: PoolId, mac: string): Exclude<Wish['attachmen
 function isTemporary({ allocator }: DriverState, code: string): boolean {
   if (['not-started', 'silent', 'no-space', 'io'].includes(code)) return true;
   // These two codes are temporary while the node starts, because some of its pools and blocks are not open yet.
-  return ['not-here', 'unknown-pool'].includes(code) && supplyOf(allocator.runDir) !== 'all';
+  return (
+    ['not-here', 'unknown-pool'].includes(code) && blockAvailability(allocator.runDir) !== 'all'
+  );
 }
 
-function refuseForNow(state: DriverState, code: string, message: string): Answer {
+function refuseTemporarily(state: DriverState, code: string, message: string): Answer {
   state.onRefused();
   return refuse(code, `${message} (${retryNote})`);
 }
@@ -215,10 +224,11 @@ async function allocateWithAgent(
   request: Wish,
 ): ReturnType<Allocator['allocate']> {
   const { allocator, isAgentMissing } = state;
-  const isLate = (): boolean => supplyOf(allocator.runDir) === 'none';
-  const wait = isLate() ? { waitMs: isAgentMissing ? 0 : agentWaitMs } : {};
+  const isAgentUnready = (): boolean => blockAvailability(allocator.runDir) === 'none';
+  const wait = isAgentUnready() ? { waitMs: isAgentMissing ? 0 : agentWaitMs } : {};
   const allocated = await allocator.allocate({ ...request, ...wait });
-  state.isAgentMissing = !allocated.ok && isTemporary(state, allocated.error.code) && isLate();
+  state.isAgentMissing =
+    !allocated.ok && isTemporary(state, allocated.error.code) && isAgentUnready();
   return allocated;
 }
 
@@ -230,8 +240,8 @@ export function releaseAddress(
   { allocator, reservations }: DriverState,
   body: RequestBody,
 ): Result<object> {
-  const id = parsePoolId(textIn(body, 'PoolID'));
-  const address = textIn(body, 'Address');
+  const id = parsePoolId(stringField(body, 'PoolID'));
+  const address = stringField(body, 'Address');
   if (id === undefined || address === '') return ok({});
   const removed = reservations.remove([`${address} ${id.network}`]);
   if (!removed.ok) return removed;
@@ -245,7 +255,7 @@ export function releaseAddress(
 }
 
 /** Docker 27 and older generate MAC addresses with this prefix at each start. Later ones generate all six bytes. */
-const generatedMac = '02:42:';
+const generatedMacPrefix = '02:42:';
 
 /**
  * Returns the name under which a sticky pool keeps a container's address, even after the container and its network are
@@ -254,8 +264,8 @@ const generatedMac = '02:42:';
  */
 function stickyNameOf(id: PoolId, name: string, mac: string): string | undefined {
   if (name !== '') return withoutTaskId(name);
-  if (mac.startsWith(generatedMac)) return undefined;
+  if (mac.startsWith(generatedMacPrefix)) return undefined;
   // Release 0.1.1 kept sticky addresses per network. Its networks keep that form of name, so that their containers get
   // the same addresses after an upgrade.
-  return isOfRelease(id) ? `${id.network}/${mac}` : mac;
+  return isLegacyNetwork(id) ? `${id.network}/${mac}` : mac;
 }

@@ -11,22 +11,22 @@
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { withoutTaskId } from '@hedgerow/core/internal/podNames';
-import { untilConnected } from './connection.ts';
+import { waitForUnitStates } from './connection.ts';
 import { get, readContainer } from './engine.ts';
 
 /** The search ends when Docker has answered nothing for this long: several containers are locked, or Docker is starting. */
-const stallMs = 1_000;
+const stallTimeoutMs = 1_000;
 /** How many containers are inspected at a time. */
 const maxParallelInspections = 8;
 /** If this many wanted containers are locked, Docker is starting them together. */
-const crowd = 4;
+const burstThreshold = 4;
 /** A pause in which Docker normally answers an inspection. */
-const quietMs = 50;
+const inspectionDelayMs = 50;
 
-const status = ['created', 'restarting', 'paused', 'removing', 'exited', 'dead'];
-const stoppedPath = `/containers/json?all=1&filters=${encodeURIComponent(JSON.stringify({ status }))}`;
+const stoppedStates = ['created', 'restarting', 'paused', 'removing', 'exited', 'dead'];
+const stoppedPath = `/containers/json?all=1&filters=${encodeURIComponent(JSON.stringify({ status: stoppedStates }))}`;
 
-interface Listed {
+interface ListedContainer {
   readonly Id: string;
   readonly State: string;
   /** The container's name after a slash, and `/PARENT/ALIAS` for each legacy link to it. */
@@ -42,7 +42,7 @@ interface Endpoint {
 }
 
 /** What the driver knows about the open request. */
-interface Clues {
+interface RequestHints {
   /** Chooses the names that are worth a search. */
   select(names: readonly string[]): ReadonlySet<string>;
   /** True if the request's network has allocated this address to this MAC address. */
@@ -56,22 +56,26 @@ export type Caller = { readonly name: string } | 'other' | 'unknown';
  * Identifies the caller if it is one of the stopped containers whose names `select` returns. Call it only while Docker
  * waits for the answer to its request.
  */
-export function findCaller(engine: string, clues: Clues, end: AbortSignal): Promise<Caller> {
+export function findCaller(
+  engine: string,
+  hints: RequestHints,
+  abortSignal: AbortSignal,
+): Promise<Caller> {
   return new Promise((resolve) => {
-    let isOver = false;
-    const timer = setTimeout(() => finish('unknown'), stallMs);
+    let isFinished = false;
+    const timer = setTimeout(() => finish('unknown'), stallTimeoutMs);
     function finish(caller: Caller): void {
-      isOver = true;
+      isFinished = true;
       clearTimeout(timer);
       resolve(caller);
     }
     function proceed(): boolean {
-      if (!isOver) timer.refresh();
-      return !isOver;
+      if (!isFinished) timer.refresh();
+      return !isFinished;
     }
-    // A signal of its own keeps the open requests of many searches from exceeding the limit of listeners on `end`.
-    const search = { engine, signal: AbortSignal.any([end]), proceed, finish };
-    eliminate(search, clues).catch(() => finish('unknown'));
+    // A signal of its own keeps the open requests of many searches from exceeding the limit of listeners on `abortSignal`.
+    const search = { engine, signal: AbortSignal.any([abortSignal]), proceed, finish };
+    findByElimination(search, hints).catch(() => finish('unknown'));
   });
 }
 
@@ -87,9 +91,12 @@ interface Search {
  * Docker sends a network's requests one at a time, so each search delays all containers that are starting. It therefore
  * begins with the wanted containers, and lists the running ones only if exactly one of those may be the caller.
  */
-async function eliminate(search: Search, { select, isOnNetwork }: Clues): Promise<void> {
+async function findByElimination(
+  search: Search,
+  { select, isOnNetwork }: RequestHints,
+): Promise<void> {
   const { engine, signal, proceed, finish } = search;
-  const stopped = (await get(engine, stoppedPath, signal)) as readonly Listed[];
+  const stopped = (await get(engine, stoppedPath, signal)) as readonly ListedContainer[];
   const names = select(stopped.map(nameOf));
   const wanted = stopped.filter((container) => names.has(nameOf(container)));
   if (wanted.length === 0) return finish('other');
@@ -97,10 +104,14 @@ async function eliminate(search: Search, { select, isOnNetwork }: Clues): Promis
   const last = await lastUnanswered(search, wanted);
   // If the caller is a new container, this pause lets Docker answer for the last wanted one, which ends the search.
   if (stopped.some(({ Id, State }) => State === 'created' && !inspectedIds.has(Id)))
-    await sleep(quietMs);
+    await sleep(inspectionDelayMs);
   if (!proceed()) return;
   // This round trip also gives Docker time to inspect that container, in case the caller is no container at all.
-  const listed = (await get(engine, '/containers/json?all=1', signal)) as readonly Listed[];
+  const listed = (await get(
+    engine,
+    '/containers/json?all=1',
+    signal,
+  )) as readonly ListedContainer[];
   // Running containers must be ruled out too, because `docker network connect` requests an address for one.
   const others = withoutAttached(listed, isOnNetwork).filter(({ Id }) => !inspectedIds.has(Id));
   await inspectAll(search, others);
@@ -108,19 +119,22 @@ async function eliminate(search: Search, { select, isOnNetwork }: Clues): Promis
 }
 
 /** Resolves when Docker has inspected all containers but one. Ends the search if Docker inspects that one too. */
-function lastUnanswered(search: Search, containers: readonly Listed[]): Promise<Listed> {
+function lastUnanswered(
+  search: Search,
+  containers: readonly ListedContainer[],
+): Promise<ListedContainer> {
   return new Promise((resolve, reject) => {
-    const left = new Set(containers);
+    const unanswered = new Set(containers);
     function checkRemaining(): void {
-      const [last] = left;
+      const [last] = unanswered;
       if (last === undefined) search.finish('other');
-      else if (left.size === 1) resolve(last);
+      else if (unanswered.size === 1) resolve(last);
     }
     inspectAll(search, containers, (answered) => {
-      left.delete(answered);
+      unanswered.delete(answered);
       checkRemaining();
     }).catch(reject);
-    abortOnBurst(search, left).catch(reject);
+    abortOnBurst(search, unanswered).catch(reject);
     checkRemaining();
   });
 }
@@ -128,8 +142,8 @@ function lastUnanswered(search: Search, containers: readonly Listed[]): Promise<
 /** Resolves when Docker has inspected all of the containers, or the search is over. */
 async function inspectAll(
   { engine, signal, proceed, finish }: Search,
-  containers: readonly Listed[],
-  onAnswer?: (container: Listed) => void,
+  containers: readonly ListedContainer[],
+  onAnswer?: (container: ListedContainer) => void,
 ): Promise<void> {
   const queue = [...containers];
   async function inspectNext(): Promise<void> {
@@ -147,13 +161,13 @@ async function inspectAll(
  */
 async function abortOnBurst(
   { engine, signal, finish }: Search,
-  unanswered: ReadonlySet<Listed>,
+  unanswered: ReadonlySet<ListedContainer>,
 ): Promise<void> {
-  await untilConnected();
-  for (let before = unanswered.size; before >= crowd; before = unanswered.size) {
-    for (let trip = 0; trip < 2; trip++) {
-      await sleep(quietMs);
-      if (unanswered.size < crowd) return;
+  await waitForUnitStates();
+  for (let before = unanswered.size; before >= burstThreshold; before = unanswered.size) {
+    for (let roundTrip = 0; roundTrip < 2; roundTrip++) {
+      await sleep(inspectionDelayMs);
+      if (unanswered.size < burstThreshold) return;
       await get(engine, stoppedPath, signal);
     }
     if (unanswered.size === before) return finish('unknown');
@@ -162,9 +176,9 @@ async function abortOnBurst(
 
 /** Omits the containers that run on the request's network. One endpoint of each network shows which that is. */
 function withoutAttached(
-  listed: readonly Listed[],
-  isOnNetwork: Clues['isOnNetwork'],
-): readonly Listed[] {
+  listed: readonly ListedContainer[],
+  isOnNetwork: RequestHints['isOnNetwork'],
+): readonly ListedContainer[] {
   const verdicts = new Map<string, boolean>();
   function isAttached({
     NetworkID,
@@ -185,6 +199,6 @@ function withoutAttached(
   );
 }
 
-function nameOf({ Names }: Listed): string {
+function nameOf({ Names }: ListedContainer): string {
   return withoutTaskId(Names?.find((name) => name.lastIndexOf('/') === 0)?.slice(1) ?? '');
 }

@@ -40,7 +40,7 @@ test('the agent learns of internal and no-icc Docker networks once they exist, a
     new AbortController().signal,
   );
 
-  await closed.follow('10.1.0.0/16');
+  await closed.awaitNetwork('10.1.0.0/16');
   await expect.poll(() => onChange).toHaveBeenCalled();
   await closed.refresh();
   expect(readClosedBridges(stateDir)).toEqual([

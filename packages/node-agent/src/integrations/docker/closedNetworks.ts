@@ -17,14 +17,14 @@ interface Options {
 }
 
 /** How often, and how many times, the driver looks for a network that Docker is creating. */
-const stepMs = 100;
-const steps = 100;
+const pollIntervalMs = 100;
+const maxPolls = 100;
 
 /** Keeps the agent's list of closed networks current. No method rejects. */
 export class ClosedNetworks {
   readonly #options: Options;
   readonly #signal: AbortSignal;
-  #last: Promise<unknown> = Promise.resolve();
+  #lastUpdate: Promise<unknown> = Promise.resolve();
 
   constructor(options: Options, signal: AbortSignal) {
     this.#options = options;
@@ -32,9 +32,9 @@ export class ClosedNetworks {
   }
 
   /** Updates the list as soon as Docker has created a network with this subnet. */
-  async follow(subnet: string): Promise<void> {
-    for (let step = 0; step < steps; step++) {
-      await sleep(stepMs, undefined, { ref: false });
+  async awaitNetwork(subnet: string): Promise<void> {
+    for (let step = 0; step < maxPolls; step++) {
+      await sleep(pollIntervalMs, undefined, { ref: false });
       const networks = await this.refresh();
       if (networks === undefined || networks.flatMap(driverSubnets).includes(subnet)) return;
     }
@@ -42,8 +42,8 @@ export class ClosedNetworks {
 
   /** Updates the list, and resolves to Docker's networks if it answers. Calls take turns, so that the newest answer wins. */
   refresh(): Promise<readonly Network[] | undefined> {
-    const next = this.#last.then(() => this.#update());
-    this.#last = next;
+    const next = this.#lastUpdate.then(() => this.#update());
+    this.#lastUpdate = next;
     return next;
   }
 

@@ -6,35 +6,37 @@
 
 import type { Result } from '@hedgerow/core';
 import type { Allocator, Held } from '../../allocator/index.ts';
-import type { Seen } from './engine.ts';
+import type { DockerAddresses } from './engine.ts';
 import { addressOf, type Reservations } from './kept.ts';
 
 /** The result of comparing allocations and reservations with Docker's state. */
 export interface Comparison {
   /** Allocations that no endpoint had in two consecutive polls. */
-  readonly left: readonly Held[];
+  readonly leakedAllocations: readonly Held[];
   /** The reserved gateways and auxiliary addresses that no Docker network listed in two consecutive polls. */
-  readonly unnamed: readonly string[];
+  readonly leakedReservations: readonly string[];
   /** The allocations and reservations that Docker did not list in this poll. The caller passes them to the next. */
   readonly missing: ReadonlySet<string>;
 }
 
 /**
- * Finds the allocations (`held`) and reservations (`reservations`) that Docker's state (`seen`) lacks. The caller must read
- * `seen` last, so that an address added in between does not look leaked.
+ * Finds the allocations (`allocations`) and reservations (`reservations`) that Docker's state (`dockerAddresses`) lacks. The caller must read
+ * `dockerAddresses` last, so that an address added in between does not look leaked.
  */
-export function compare(
-  held: readonly Held[],
+export function findLeaks(
+  allocations: readonly Held[],
   reservations: Iterable<string>,
-  seen: Seen,
-  before: ReadonlySet<string>,
+  dockerAddresses: DockerAddresses,
+  missingBefore: ReadonlySet<string>,
 ): Comparison {
-  const absent = held.filter(({ address }) => !seen.inUse.has(address));
-  const unnamed = [...reservations].filter((entry) => !seen.named.has(addressOf(entry)));
+  const absent = allocations.filter(({ address }) => !dockerAddresses.inUse.has(address));
+  const unlisted = [...reservations].filter(
+    (entry) => !dockerAddresses.reserved.has(addressOf(entry)),
+  );
   return {
-    left: absent.filter((one) => before.has(keyOf(one))),
-    unnamed: unnamed.filter((entry) => before.has(entry)),
-    missing: new Set([...absent.map(keyOf), ...unnamed]),
+    leakedAllocations: absent.filter((one) => missingBefore.has(keyOf(one))),
+    leakedReservations: unlisted.filter((entry) => missingBefore.has(entry)),
+    missing: new Set([...absent.map(keyOf), ...unlisted]),
   };
 }
 
@@ -47,7 +49,7 @@ function keyOf({ attachment, address }: Held): string {
 interface LeakCheckContext {
   readonly allocator: Allocator;
   readonly reservations: Reservations;
-  readonly readDocker: () => Promise<Result<Seen>>;
+  readonly readDocker: () => Promise<Result<DockerAddresses>>;
   /** Logs each released address, and each new reason why a check was skipped. */
   readonly log: (message: string) => void;
 }
@@ -60,27 +62,27 @@ export function createLeakCheck({
   log,
 }: LeakCheckContext): () => Promise<void> {
   let missing: ReadonlySet<string> = new Set();
-  let trouble = '';
+  let lastSkipReason = '';
   function logSkip(message: string): void {
-    if (message !== trouble && message !== '')
+    if (message !== lastSkipReason && message !== '')
       log(`skipped the check for leaked addresses: ${message}`);
-    trouble = message;
+    lastSkipReason = message;
   }
   return async () => {
-    const held = allocator.list();
-    const named = reservations.entries();
-    const seen = await readDocker();
-    if (!held.ok) return logSkip(held.error.message);
-    if (!seen.ok) return logSkip(seen.error.message);
+    const allocations = allocator.list();
+    const reserved = reservations.entries();
+    const dockerAddresses = await readDocker();
+    if (!allocations.ok) return logSkip(allocations.error.message);
+    if (!dockerAddresses.ok) return logSkip(dockerAddresses.error.message);
     logSkip('');
-    const found = compare(held.value, named, seen.value, missing);
+    const found = findLeaks(allocations.value, reserved, dockerAddresses.value, missing);
     missing = found.missing;
-    for (const { attachment, address } of found.left) {
+    for (const { attachment, address } of found.leakedAllocations) {
       const freed = allocator.release({ attachment, address });
       if (freed.ok) log(`released ${address}, which no Docker container uses any more`);
       else logSkip(freed.error.message);
     }
-    const removed = reservations.remove(found.unnamed);
+    const removed = reservations.remove(found.leakedReservations);
     if (!removed.ok) logSkip(removed.error.message);
   };
 }

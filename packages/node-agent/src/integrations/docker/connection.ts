@@ -8,13 +8,13 @@ import { connect } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { textOrEmpty } from '../../support/files.ts';
 import { runProgram } from '../../support/programs.ts';
-import { defaultEngine } from './places.ts';
+import { defaultEngineSocket } from './places.ts';
 
 /** Concurrent connections share one call of `systemctl`. */
 let pendingStates: Promise<string> | undefined;
 
 /** Resolves to true if a connection to this socket would make systemd start Docker. */
-export async function wouldStartDocker(socket: string = defaultEngine): Promise<boolean> {
+export async function wouldStartDocker(socket: string = defaultEngineSocket): Promise<boolean> {
   if (!existsSync('/run/systemd/system') || !isDefaultEngine(socket)) return false;
   pendingStates ??= unitStates().finally(() => {
     pendingStates = undefined;
@@ -27,7 +27,7 @@ export async function wouldStartDocker(socket: string = defaultEngine): Promise<
 }
 
 /** Resolves when no earlier request to Docker still waits for systemd's answer. */
-export async function untilConnected(): Promise<void> {
+export async function waitForUnitStates(): Promise<void> {
   await pendingStates;
 }
 
@@ -38,7 +38,7 @@ async function unitStates(): Promise<string> {
 
 function isDefaultEngine(socket: string): boolean {
   try {
-    return realpathSync(socket) === defaultEngine;
+    return realpathSync(socket) === defaultEngineSocket;
   } catch {
     // A missing socket starts nothing.
     return false;

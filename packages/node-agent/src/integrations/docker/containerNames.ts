@@ -6,7 +6,7 @@ import { type Labels, serviceOf, withProject } from '../../host/dns/compose.ts';
 import { type DockerContainer, type DockerFile, endpointKey } from '../../host/dns/dockerFile.ts';
 import { declaresReplicas, isStateful, type Mount } from '../../host/dns/stateful.ts';
 import { get } from './engine.ts';
-import type { Changed } from './events.ts';
+import type { ChangedContainers } from './events.ts';
 
 interface Endpoint {
   readonly MacAddress?: string;
@@ -17,12 +17,12 @@ interface Endpoint {
   readonly Links?: readonly string[] | null;
 }
 
-interface Attached {
+interface WithNetworks {
   readonly NetworkSettings?: { readonly Networks?: Readonly<Record<string, Endpoint>> | null };
 }
 
 /** A row of Docker's list, which Docker serves without waiting for any container. It omits host name and aliases. */
-interface Listed extends Attached {
+interface ListedContainer extends WithNetworks {
   readonly Id: string;
   readonly Names?: readonly string[] | null;
   readonly State?: string;
@@ -30,7 +30,7 @@ interface Listed extends Attached {
   readonly Mounts?: readonly Mount[] | null;
 }
 
-interface Inspected extends Attached {
+interface InspectedContainer extends WithNetworks {
   readonly Name: string;
   readonly Config?: { readonly Hostname?: string };
   readonly HostConfig?: {
@@ -56,7 +56,7 @@ const stoppedStates: ReadonlySet<string | undefined> = new Set(['created', 'exit
 /** Lists Docker's containers, and remembers the last inspection of each for the times when Docker gives none. */
 export class ContainerNames {
   readonly #engine: string;
-  readonly #known = new Map<string, Inspected>();
+  readonly #inspections = new Map<string, InspectedContainer>();
   /** The containers whose inspection has not returned. */
   readonly #pending = new Set<string>();
   readonly #attachments = new Map<string, readonly Attachment[]>();
@@ -75,27 +75,32 @@ export class ContainerNames {
    */
   async list(
     signal: AbortSignal,
-    changed: Changed = 'all',
+    changed: ChangedContainers = 'all',
   ): Promise<{ file: DockerFile; isComplete: boolean }> {
-    const due =
+    const dueIds =
       changed === 'all'
         ? changed
         : [...new Set([...changed, ...this.#unanswered, ...this.#created])];
-    const rows = await this.#rowsOf(due, signal);
+    const rows = await this.#listRows(dueIds, signal);
     const listed = new Set(rows.map(({ Id }) => Id));
-    for (const id of due === 'all' ? [...this.#attachments.keys(), ...this.#known.keys()] : due) {
+    for (const id of dueIds === 'all'
+      ? [...this.#attachments.keys(), ...this.#inspections.keys()]
+      : dueIds) {
       if (listed.has(id)) continue;
-      this.#known.delete(id);
+      this.#inspections.delete(id);
       this.#attachments.delete(id);
     }
     this.#unanswered.clear();
     this.#created.clear();
     for (const row of rows) await this.#read(row, signal);
-    const file = fileOf([...this.#attachments.values()].flat());
+    const file = buildNamesFile([...this.#attachments.values()].flat());
     return { file, isComplete: this.#unanswered.size === 0 };
   }
 
-  async #rowsOf(ids: Changed, signal: AbortSignal): Promise<readonly Listed[]> {
+  async #listRows(
+    ids: ChangedContainers,
+    signal: AbortSignal,
+  ): Promise<readonly ListedContainer[]> {
     if (ids !== 'all' && ids.length === 0) return [];
     const filter =
       ids === 'all' ? '' : `&filters=${encodeURIComponent(JSON.stringify({ id: ids }))}`;
@@ -103,16 +108,16 @@ export class ContainerNames {
       this.#engine,
       `/containers/json?all=1${filter}`,
       signal,
-    )) as readonly Listed[];
+    )) as readonly ListedContainer[];
   }
 
-  async #read(row: Listed, signal: AbortSignal): Promise<void> {
+  async #read(row: ListedContainer, signal: AbortSignal): Promise<void> {
     const isRunning = !stoppedStates.has(row.State);
-    const isDue = isRunning || !this.#known.has(row.Id);
+    const isDue = isRunning || !this.#inspections.has(row.Id);
     const isFresh = isDue && (await this.#inspect(row.Id, signal));
     if (isRunning && !isFresh) this.#unanswered.add(row.Id);
     if (row.State === 'created') this.#created.add(row.Id);
-    this.#attachments.set(row.Id, attachmentsOf(row, this.#known.get(row.Id), isFresh));
+    this.#attachments.set(row.Id, attachmentsOf(row, this.#inspections.get(row.Id), isFresh));
   }
 
   /** Returns true if Docker answered in time. A later answer serves the next listing. */
@@ -121,7 +126,7 @@ export class ContainerNames {
     this.#pending.add(id);
     const answered = get(this.#engine, `/containers/${id}/json`, signal)
       .then((found) => {
-        if (found !== undefined) this.#known.set(id, found as Inspected);
+        if (found !== undefined) this.#inspections.set(id, found as InspectedContainer);
         return found !== undefined;
       })
       .catch(() => false)
@@ -132,8 +137,8 @@ export class ContainerNames {
 
 /** Unless the inspection is fresh, the container's name and addresses come from Docker's list. */
 function attachmentsOf(
-  row: Listed,
-  inspected: Inspected | undefined,
+  row: ListedContainer,
+  inspected: InspectedContainer | undefined,
   isFresh: boolean,
 ): readonly Attachment[] {
   // Docker's list also has a name with two slashes for each legacy link.
@@ -141,7 +146,9 @@ function attachmentsOf(
   const container = (isFresh ? inspected?.Name : listedName)?.slice(1) ?? row.Id.slice(0, 12);
   // Use the host name only if it is not Docker's default, which is the beginning of the container's id.
   const hostname = inspected?.Config?.Hostname ?? '';
-  const own = ['', row.Id.slice(0, 12)].includes(hostname) ? [container] : [container, hostname];
+  const ownNames = ['', row.Id.slice(0, 12)].includes(hostname)
+    ? [container]
+    : [container, hostname];
   const endpoints = (isFresh ? inspected : row)?.NetworkSettings?.Networks ?? {};
   const labels = row.Labels ?? {};
   return Object.entries(endpoints).map(([network, endpoint]) => {
@@ -150,7 +157,7 @@ function attachmentsOf(
     return {
       container,
       network,
-      ...withProject(labels, [...own, ...aliases]),
+      ...withProject(labels, [...ownNames, ...aliases]),
       mac: endpoint.MacAddress ?? '',
       addresses: [endpoint.IPAddress, endpoint.GlobalIPv6Address].flatMap((each) => each || []),
       settings: settingsOf(row, inspected),
@@ -164,7 +171,10 @@ function composeAliases(labels: Labels): readonly string[] {
   return service && labels['com.docker.compose.oneoff'] === 'False' ? [service] : [];
 }
 
-function settingsOf(row: Listed, inspected: Inspected | undefined): Attachment['settings'] {
+function settingsOf(
+  row: ListedContainer,
+  inspected: InspectedContainer | undefined,
+): Attachment['settings'] {
   const labels = row.Labels ?? {};
   const endpoints = Object.values(inspected?.NetworkSettings?.Networks ?? {});
   const links = endpoints.flatMap(({ Links }) => Links ?? []);
@@ -178,7 +188,7 @@ function settingsOf(row: Listed, inspected: Inspected | undefined): Attachment['
   };
 }
 
-function fileOf(attachments: readonly Attachment[]): DockerFile {
+function buildNamesFile(attachments: readonly Attachment[]): DockerFile {
   const keysOf = ({ mac, addresses }: Attachment): readonly string[] =>
     addresses.map((address) => endpointKey(mac, address));
   const names = attachments.flatMap((each) => keysOf(each).map((key) => [key, each.names]));

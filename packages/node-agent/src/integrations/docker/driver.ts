@@ -3,20 +3,20 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { ok, type Result } from '@hedgerow/core';
 import type { Log } from '../../agent/index.ts';
 import { openAllocator } from '../../allocator/index.ts';
-import { Retry, supplyOf, tickMs } from '../restart/retry.ts';
+import { blockAvailability, Retry, tickMs } from '../restart/retry.ts';
 import { StartLog } from '../restart/startLog.ts';
 import { type DriverState, networkName, releaseAddress, requestAddress } from './addresses.ts';
 import { ClosedNetworks } from './closedNetworks.ts';
 import { createLeakCheck } from './compare.ts';
 import { readNetworks } from './engine.ts';
 import { openReservations } from './kept.ts';
-import { NameFollower } from './names.ts';
+import { NameWatcher } from './names.ts';
 import { defaultSocket } from './places.ts';
 import { releasePool, requestPool } from './pools.ts';
 import { UnnamedContainers } from './previous.ts';
-import { startRefused } from './refused.ts';
+import { startRefusedContainers } from './refused.ts';
 import type { RequestBody } from './said.ts';
-import { createCallServer, isHanded, listen } from './serve.ts';
+import { createCallServer, isSocketActivated, listen } from './serve.ts';
 import { SubnetList } from './subnets.ts';
 
 /** The driver's paths and timing. */
@@ -60,22 +60,22 @@ export async function startDriver(options: DriverOptions): Promise<Result<Driver
   if (!allocator.ok) return allocator;
   const reservations = openReservations(`${stateDir}/docker-kept`);
   if (!reservations.ok) return reservations;
-  const end = new AbortController();
+  const shutdown = new AbortController();
   const startLog = new StartLog(log);
   const retry = new Retry(
-    () => supplyOf(runDir),
-    () => startRefused(engine, startLog, end.signal),
+    () => blockAvailability(runDir),
+    () => startRefusedContainers(engine, startLog, shutdown.signal),
   );
   const state: DriverState = {
     allocator: allocator.value,
     reservations: reservations.value,
-    unnamed: new UnnamedContainers(allocator.value, networkName, engine, end.signal),
+    unnamedContainers: new UnnamedContainers(allocator.value, networkName, engine, shutdown.signal),
     isAgentMissing: false,
     onRefused: () => retry.request(),
   };
-  const names = new NameFollower(options);
+  const names = new NameWatcher(options);
   const subnets = new SubnetList(stateDir, log);
-  const closed = new ClosedNetworks(options, end.signal);
+  const closedNetworks = new ClosedNetworks(options, shutdown.signal);
   const server = createCallServer(
     async (path, body) => {
       if (path === '/IpamDriver.RequestAddress') names.resume();
@@ -83,29 +83,29 @@ export async function startDriver(options: DriverOptions): Promise<Result<Driver
       // Only the answer to a successful `RequestPool` has this field.
       if (!(answer && 'Pool' in answer)) return answer;
       subnets.add(String(answer.Pool));
-      void closed.follow(String(answer.Pool));
+      void closedNetworks.awaitNetwork(String(answer.Pool));
       return answer;
     },
     (error) => log.error({ error: String(error) }, 'internal error in the driver'),
   );
-  const handed = isHanded(process.env, process.pid);
-  const socket = options.socket ?? (handed ? undefined : defaultSocket);
+  const isActivated = isSocketActivated(process.env, process.pid);
+  const socket = options.socket ?? (isActivated ? undefined : defaultSocket);
   const listening = await listen(server, socket);
   if (!listening.ok) return listening;
   log.info({ socket: socket ?? 'passed by systemd' }, 'listening for requests from Docker');
   const checkLeaks = createLeakCheck({
     ...state,
-    readDocker: () => poll(engine, subnets, closed),
+    readDocker: () => poll(engine, subnets, closedNetworks),
     log: (message) => log.info({}, message),
   });
-  const leakCheckLoop = repeat(checkLeaks, checkIntervalMs, end.signal);
-  const retrying = repeat(() => retry.tick(), tickMs, end.signal);
-  const naming = names.run(end.signal);
+  const leakCheckLoop = repeat(checkLeaks, checkIntervalMs, shutdown.signal);
+  const retryLoop = repeat(() => retry.tick(), tickMs, shutdown.signal);
+  const namesLoop = names.run(shutdown.signal);
   return ok({
     async close() {
-      end.abort();
+      shutdown.abort();
       await new Promise((resolve) => server.close(resolve));
-      await Promise.all([leakCheckLoop, retrying, naming]);
+      await Promise.all([leakCheckLoop, retryLoop, namesLoop]);
     },
   });
 }
@@ -114,23 +114,23 @@ export async function startDriver(options: DriverOptions): Promise<Result<Driver
 async function poll(
   engine: string,
   subnets: SubnetList,
-  closed: ClosedNetworks,
+  closedNetworks: ClosedNetworks,
 ): ReturnType<typeof readNetworks> {
   const polled = await readNetworks(engine);
   if (!polled.ok) return polled;
   subnets.replace(polled.value.subnets);
-  void closed.refresh();
+  void closedNetworks.refresh();
   return polled;
 }
 
 async function repeat(
   work: () => Promise<void>,
-  everyMs: number,
+  intervalMs: number,
   signal: AbortSignal,
 ): Promise<void> {
   while (!signal.aborted) {
     await work();
-    await sleep(everyMs, undefined, { signal }).catch(() => undefined);
+    await sleep(intervalMs, undefined, { signal }).catch(() => undefined);
   }
 }
 

@@ -4,18 +4,18 @@ import { text as readText } from 'node:stream/consumers';
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { formatAddress, formatPrefix, type Prefix, parseAddress } from '@hedgerow/core/address';
 import { engineAgent } from './connection.ts';
-import { parseMasked } from './said.ts';
+import { parseMaskedPrefix } from './said.ts';
 
 /** The addresses in all Docker networks, whatever their IPAM driver, as canonical strings. */
-export interface Seen {
+export interface DockerAddresses {
   /** The addresses of endpoints. */
   readonly inUse: ReadonlySet<string>;
   /** Gateways and auxiliary addresses that networks name. */
-  readonly named: ReadonlySet<string>;
+  readonly reserved: ReadonlySet<string>;
 }
 
 /** The result of one poll of Docker's networks. */
-interface Polled extends Seen {
+interface PollResult extends DockerAddresses {
   /** The subnets of the networks that use Hedgerow's driver. */
   readonly subnets: readonly string[];
 }
@@ -67,33 +67,33 @@ interface Endpoint {
 /** The request timeout. A starting Docker accepts connections but does not answer. */
 const requestTimeoutMs = 10_000;
 /** The timeout for the start of a container, which includes the wait for its addresses. */
-const startMs = 120_000;
+const startTimeoutMs = 120_000;
 
 /**
  * Lists the addresses in all Docker networks. It reads each network separately, because Docker's list omits the
  * endpoints. Code: `engine`, if any request fails.
  */
-export async function readNetworks(socket: string): Promise<Result<Polled>> {
+export async function readNetworks(socket: string): Promise<Result<PollResult>> {
   try {
     const listed = (await get(socket, '/networks')) as readonly Network[];
-    const [inUse, named] = [new Set<string>(), new Set<string>()];
+    const [inUse, reserved] = [new Set<string>(), new Set<string>()];
     for (const { Id } of listed) {
       const network = (await get(socket, `/networks/${Id}`)) as Network | undefined;
       for (const endpoint of Object.values(network?.Containers ?? {}))
-        addTo(inUse, [endpoint.IPv4Address, endpoint.IPv6Address]);
+        addAddresses(inUse, [endpoint.IPv4Address, endpoint.IPv6Address]);
       for (const { Gateway, AuxiliaryAddresses } of network?.IPAM?.Config ?? [])
-        addTo(named, [Gateway, ...Object.values(AuxiliaryAddresses ?? {})]);
+        addAddresses(reserved, [Gateway, ...Object.values(AuxiliaryAddresses ?? {})]);
     }
-    return ok({ inUse, named, subnets: listed.flatMap(driverSubnets) });
+    return ok({ inUse, reserved, subnets: listed.flatMap(driverSubnets) });
   } catch (error) {
-    return noAnswer(socket, error);
+    return noAnswerRefusal(socket, error);
   }
 }
 
 /** Returns the subnets of a network, if it uses Hedgerow's driver. */
 export function driverSubnets({ IPAM }: Network): readonly string[] {
   return (IPAM?.Driver === 'hedgerow' ? (IPAM.Config ?? []) : [])
-    .map(({ Subnet = '' }) => parseMasked(Subnet))
+    .map(({ Subnet = '' }) => parseMaskedPrefix(Subnet))
     .flatMap((subnet) => (subnet.ok ? formatPrefix(subnet.value) : []));
 }
 
@@ -142,13 +142,16 @@ function networkOf({ IPAM, Containers }: Network): DockerNetwork {
       const space = IPRange ? maskedPrefix(IPRange) : subnet;
       // Docker may omit a gateway that the user did not name. Assume the first usable address, which Docker takes then.
       const first = space.value === subnet.value ? space.value + 1n : space.value;
-      const implied = formatAddress({ family: space.family, value: first });
-      addTo(reserved, [Gateway || implied, ...Object.values(AuxiliaryAddresses ?? {})]);
+      const impliedGateway = formatAddress({ family: space.family, value: first });
+      addAddresses(reserved, [
+        Gateway || impliedGateway,
+        ...Object.values(AuxiliaryAddresses ?? {}),
+      ]);
       return { subnet, space };
     });
   const endpoints = Object.entries(Containers ?? {}).flatMap(([id, endpoint]) => {
     const addresses = new Set<string>();
-    addTo(addresses, [endpoint.IPv4Address, endpoint.IPv6Address]);
+    addAddresses(addresses, [endpoint.IPv4Address, endpoint.IPv6Address]);
     const { MacAddress: mac = '', Name: name = '' } = endpoint;
     return [...addresses].map((address) => ({ address, mac, id, name }));
   });
@@ -168,13 +171,13 @@ function networkOf({ IPAM, Containers }: Network): DockerNetwork {
  * prefix.
  */
 function maskedPrefix(text: string): Prefix {
-  const prefix = parseMasked(text);
+  const prefix = parseMaskedPrefix(text);
   if (!prefix.ok) throw new Error(`"${text}" is not a subnet`);
   return prefix.value;
 }
 
 /** Adds the valid addresses among `texts`, without their prefix lengths. */
-function addTo(addresses: Set<string>, texts: readonly (string | undefined)[]): void {
+function addAddresses(addresses: Set<string>, texts: readonly (string | undefined)[]): void {
   for (const text of texts) {
     const parsed = parseAddress(text?.split('/')[0] ?? '');
     if (parsed.ok) addresses.add(formatAddress(parsed.value));
@@ -195,7 +198,7 @@ export interface Container {
   readonly networks: readonly string[];
 }
 
-interface Inspected {
+interface InspectedContainer {
   readonly NetworkSettings?: { readonly Networks?: object | null };
   readonly Name: string;
   readonly State: { readonly Status: string; readonly Error: string };
@@ -206,7 +209,7 @@ interface Inspected {
 }
 
 /** The containers that did not run when Docker listed them. */
-interface Idle {
+interface IdleContainers {
   /** The oldest comes first. */
   readonly containers: readonly Container[];
   /** False if Docker did not answer for some container, which is then omitted. */
@@ -214,27 +217,27 @@ interface Idle {
 }
 
 /** A listing waits this long for one container. Docker does not answer while it starts or stops that container. */
-const itemMs = 2000;
+const inspectTimeoutMs = 2000;
 
 /** Lists the containers that do not run. Code: `engine`, if Docker gives no list. */
 export async function readIdleContainers(
   socket: string,
   signal: AbortSignal,
-): Promise<Result<Idle>> {
+): Promise<Result<IdleContainers>> {
   try {
     const listed = (await get(socket, '/containers/json?all=1', signal)) ?? [];
     const containers: Container[] = [];
     let isComplete = true;
     for (const { Id, State } of listed as readonly { Id: string; State: string }[]) {
       if (State === 'running') continue;
-      const timeout = AbortSignal.timeout(itemMs);
+      const timeout = AbortSignal.timeout(inspectTimeoutMs);
       const container = await readContainer(socket, Id, AbortSignal.any([signal, timeout]));
       if (!container.ok) isComplete = false;
       else if (container.value) containers.unshift(container.value);
     }
     return ok({ containers, isComplete });
   } catch (error) {
-    return noAnswer(socket, error);
+    return noAnswerRefusal(socket, error);
   }
 }
 
@@ -248,7 +251,7 @@ export async function readContainer(
     const { status, text } = await send(socket, 'GET', `/containers/${id}/json`, signal);
     // Treat a container that Docker cannot inspect as missing, so that a damaged one does not hold up the others.
     if (status !== 200) return ok(undefined);
-    const { Name, State, HostConfig, NetworkSettings } = JSON.parse(text) as Inspected;
+    const { Name, State, HostConfig, NetworkSettings } = JSON.parse(text) as InspectedContainer;
     return ok({
       id,
       name: Name.slice(1),
@@ -259,7 +262,7 @@ export async function readContainer(
       networks: Object.keys(NetworkSettings?.Networks ?? {}),
     });
   } catch (error) {
-    return noAnswer(socket, error);
+    return noAnswerRefusal(socket, error);
   }
 }
 
@@ -274,17 +277,17 @@ export async function startContainer(
     if (status === 204 || status === 304) return ok(undefined);
     return refuse('start', String(JSON.parse(text).message));
   } catch (error) {
-    return noAnswer(socket, error);
+    return noAnswerRefusal(socket, error);
   }
 }
 
-function noAnswer(socket: string, error: unknown): Result<never> {
+function noAnswerRefusal(socket: string, error: unknown): Result<never> {
   return refuse('engine', `Docker does not answer on ${socket}: ${(error as Error).message}`);
 }
 
 /** A GET request to Docker's API. Returns undefined for 404, and throws on other failures. */
-export async function get(socket: string, path: string, end?: AbortSignal): Promise<unknown> {
-  const { status, text } = await send(socket, 'GET', path, end);
+export async function get(socket: string, path: string, signal?: AbortSignal): Promise<unknown> {
+  const { status, text } = await send(socket, 'GET', path, signal);
   if (status === 404) return undefined;
   if (status !== 200) throw new Error(text.trim());
   return JSON.parse(text);
@@ -301,7 +304,7 @@ export async function callEngine<Reply>(
     const reply = JSON.parse(text || '{}');
     return status < 300 ? ok(reply) : refuse('engine', String(reply.message));
   } catch (error) {
-    return noAnswer(socket, error);
+    return noAnswerRefusal(socket, error);
   }
 }
 
@@ -312,7 +315,7 @@ function send(
   signal?: AbortSignal,
   body?: object,
 ): Promise<{ readonly status: number | undefined; readonly text: string }> {
-  const timeout = method === 'GET' ? requestTimeoutMs : startMs;
+  const timeout = method === 'GET' ? requestTimeoutMs : startTimeoutMs;
   const headers = body ? { 'content-type': 'application/json' } : {};
   const options = { socketPath, method, path, headers, timeout, signal, agent: engineAgent };
   return new Promise((resolve, reject) => {

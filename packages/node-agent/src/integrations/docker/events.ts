@@ -9,22 +9,25 @@ const filters = {
 const eventsPath = `/events?filters=${encodeURIComponent(JSON.stringify(filters))}`;
 
 /** How long the creation of a container waits for its start. */
-const startMs = 2000;
+const startWaitMs = 2000;
 
 /** The ids of the containers that may have changed. */
-export type Changed = readonly string[] | 'all';
+export type ChangedContainers = readonly string[] | 'all';
 
 /**
  * Subscribes to Docker's events. Calls `onChange` once the stream is open, and after events. The request is
  * destroyed when the stream ends.
  */
-export function subscribe(socketPath: string, onChange: (changed: Changed) => void): ClientRequest {
+export function subscribe(
+  socketPath: string,
+  onChange: (changed: ChangedContainers) => void,
+): ClientRequest {
   const changes = new Changes(onChange);
   const call = request({ socketPath, path: eventsPath, agent: engineAgent }, (response) => {
-    let unfinished = '';
+    let partialLine = '';
     response.setEncoding('utf8').on('data', (chunk: string) => {
-      const lines = (unfinished + chunk).split('\n');
-      unfinished = lines.pop() ?? '';
+      const lines = (partialLine + chunk).split('\n');
+      partialLine = lines.pop() ?? '';
       for (const line of lines) changes.add(line);
     });
     response.on('close', () => call.destroy());
@@ -36,15 +39,15 @@ export function subscribe(socketPath: string, onChange: (changed: Changed) => vo
 
 /**
  * Turns events into changes. A container gets its names only at its start, so the events that lead up to a start are
- * reported with it, or after `startMs` if none follows.
+ * reported with it, or after `startWaitMs` if none follows.
  */
 class Changes {
-  readonly #onChange: (changed: Changed) => void;
+  readonly #onChange: (changed: ChangedContainers) => void;
   /** The containers that an event has shown not to run. */
   readonly #stopped = new Set<string>();
   readonly #deferred = new Map<string, NodeJS.Timeout>();
 
-  constructor(onChange: (changed: Changed) => void) {
+  constructor(onChange: (changed: ChangedContainers) => void) {
     this.#onChange = onChange;
   }
 
@@ -68,7 +71,7 @@ class Changes {
       this.#onChange([id]);
     };
     if (['create', 'connect'].includes(action) && this.#stopped.has(id))
-      this.#deferred.set(id, setTimeout(report, startMs).unref());
+      this.#deferred.set(id, setTimeout(report, startWaitMs).unref());
     else if (action === 'destroy') this.#reportWithDeferred(id);
     else report();
   }
@@ -82,7 +85,10 @@ class Changes {
   }
 }
 
-function parseEvent(line: string): { readonly action: string; readonly changed: Changed } {
+function parseEvent(line: string): {
+  readonly action: string;
+  readonly changed: ChangedContainers;
+} {
   try {
     const { Type, Action: action, Actor } = JSON.parse(line);
     if (Type === 'network' && ['create', 'destroy'].includes(action))

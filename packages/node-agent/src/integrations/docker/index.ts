@@ -4,4 +4,4 @@
  */
 export { runDriver } from './driver.ts';
 export { type DockerNetwork, readAllNetworks, readNetwork } from './engine.ts';
-export { defaultCheckIntervalMs, defaultEngine } from './places.ts';
+export { defaultCheckIntervalMs, defaultEngineSocket } from './places.ts';

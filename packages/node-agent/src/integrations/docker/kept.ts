@@ -71,11 +71,11 @@ function readLines(path: string): Result<readonly string[]> {
 
 function readAddresses(path: string): Result<readonly string[]> {
   const lines = readLines(path);
-  const wrong = lines.ok ? lines.value.find((line) => !parseAddress(line).ok) : undefined;
-  if (wrong === undefined) return lines;
+  const invalidLine = lines.ok ? lines.value.find((line) => !parseAddress(line).ok) : undefined;
+  if (invalidLine === undefined) return lines;
   return refuse(
     'kept-file',
-    `${path} has a line that is not an address: ${JSON.stringify(wrong.slice(0, 60))}. The file lists the --gateway and --aux-address ` +
+    `${path} has a line that is not an address: ${JSON.stringify(invalidLine.slice(0, 60))}. The file lists the --gateway and --aux-address ` +
       'values of Docker networks, one per line. Correct it: until then, the driver cannot tell which ' +
       'addresses are reserved.',
   );

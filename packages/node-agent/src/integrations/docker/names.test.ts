@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { expect, it, onTestFinished } from 'vitest';
 import { readDockerNames } from '../../host/dns/dockerFile.ts';
 import { clearHosts, writeHosts } from '../../host/dns/hostsFiles.ts';
-import { NameFollower } from './names.ts';
+import { NameWatcher } from './names.ts';
 
 it('the driver keeps container names current across renames and Docker restarts, while DNS is on', {
   timeout: 120_000,
@@ -31,7 +31,7 @@ it('the driver keeps container names current across renames and Docker restarts,
   writeHosts(runDir, new Map());
   const end = new AbortController();
   const options = { runDir, engine, log: { warn: () => undefined } };
-  const follower = new NameFollower(options);
+  const follower = new NameWatcher(options);
   const following = follower.run(end.signal);
   onTestFinished(async () => {
     end.abort();
@@ -83,7 +83,7 @@ it('reads only the container that an event names, beside 300 others', {
   await once(docker, 'listening');
   writeHosts(runDir, new Map());
   const end = new AbortController();
-  const follower = new NameFollower({ runDir, engine, log: { warn: () => undefined } });
+  const follower = new NameWatcher({ runDir, engine, log: { warn: () => undefined } });
   const following = follower.run(end.signal);
   onTestFinished(async () => {
     end.abort();

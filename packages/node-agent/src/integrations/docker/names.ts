@@ -14,7 +14,7 @@ import { ensureDirectory, replaceFile } from '../../host/dns/hostsFiles.ts';
 import { TokenBucket } from '../../support/pace.ts';
 import { TreeWatch } from '../../support/treeWatch.ts';
 import { ContainerNames } from './containerNames.ts';
-import { type Changed, subscribe } from './events.ts';
+import { type ChangedContainers, subscribe } from './events.ts';
 
 interface Options {
   readonly runDir: string;
@@ -23,28 +23,28 @@ interface Options {
 }
 
 /** During a long burst of events, the driver lists containers at this interval. */
-const gapMs = 200;
+const burstIntervalMs = 200;
 /** The driver waits this long before it retries a failed listing of the containers. */
-const retryMs = 2000;
+const retryDelayMs = 2000;
 /** The driver asks again this long after Docker could not inspect a container. */
-const incompleteMs = 5000;
+const reinspectDelayMs = 5000;
 /** In case it missed an event, the driver lists the containers this often. */
-const refreshMs = 600_000;
+const refreshIntervalMs = 600_000;
 
 /**
  * Keeps the file with the DNS names of Docker's containers current. While the agent's option `dns` is off, the follower
  * only waits for that to change.
  */
-export class NameFollower {
+export class NameWatcher {
   readonly #options: Options;
   readonly #watch: TreeWatch;
   readonly #containers: ContainerNames;
   #events: ClientRequest | undefined;
   #timer: NodeJS.Timeout | undefined;
   #incompleteTimer: NodeJS.Timeout | undefined;
-  readonly #rateLimit = new TokenBucket(gapMs);
+  readonly #rateLimit = new TokenBucket(burstIntervalMs);
   /** The containers that the driver must list again. It does so only while the option `dns` is on. */
-  #due: Changed | undefined = 'all';
+  #dueContainers: ChangedContainers | undefined = 'all';
   #lastFailure = '';
   #wake = (): void => undefined;
 
@@ -73,17 +73,18 @@ export class NameFollower {
     if (this.#events === undefined) this.#schedule('all');
   }
 
-  #schedule(changed: Changed): void {
-    if (this.#due === 'all') return;
-    this.#due = changed === 'all' ? changed : [...(this.#due ?? []), ...changed];
+  #schedule(changed: ChangedContainers): void {
+    if (this.#dueContainers === 'all') return;
+    this.#dueContainers =
+      changed === 'all' ? changed : [...(this.#dueContainers ?? []), ...changed];
     this.#wake();
   }
 
   async #update(signal: AbortSignal): Promise<void> {
     const { runDir } = this.#options;
     const path = dockerNamesPath(runDir);
-    const due = this.#due;
-    this.#due = undefined;
+    const due = this.#dueContainers;
+    this.#dueContainers = undefined;
     // Create the subdirectory, so that the driver can watch it. A watch on the run directory itself would wake the
     // driver each time that the agent rewrites agent.json.
     if (existsSync(agentPath(runDir))) ensureDirectory(dirname(path));
@@ -91,17 +92,17 @@ export class NameFollower {
     if (!existsSync(dnsProbePath(runDir))) {
       this.#unsubscribe();
       if (existsSync(path)) rmSync(path);
-      this.#due = 'all';
+      this.#dueContainers = 'all';
       return;
     }
     if (due === undefined) return;
-    if (due === 'all') this.#listAfter(refreshMs);
+    if (due === 'all') this.#listAfter(refreshIntervalMs);
     this.#events ??= this.#subscribe();
     const { file, isComplete } = await this.#containers.list(signal, due);
     replaceFile(path, dockerFileText(file));
     clearTimeout(this.#incompleteTimer);
     if (!isComplete)
-      this.#incompleteTimer = setTimeout(() => this.#schedule([]), incompleteMs).unref();
+      this.#incompleteTimer = setTimeout(() => this.#schedule([]), reinspectDelayMs).unref();
     await sleep(this.#rateLimit.count(performance.now()), undefined, { signal });
   }
 
@@ -110,8 +111,8 @@ export class NameFollower {
     return events.on('close', () => {
       if (this.#events !== events) return;
       this.#events = undefined;
-      this.#due = undefined;
-      this.#listAfter(retryMs);
+      this.#dueContainers = undefined;
+      this.#listAfter(retryDelayMs);
     });
   }
 
@@ -134,6 +135,6 @@ export class NameFollower {
         `cannot update the names of containers, and will retry: ${message}`,
       );
     this.#lastFailure = message;
-    this.#listAfter(retryMs);
+    this.#listAfter(retryDelayMs);
   }
 }

@@ -4,7 +4,7 @@
 export const defaultSocket = '/run/hedgerow-docker.sock';
 
 /** The socket of Docker's own API. */
-export const defaultEngine = '/run/docker.sock';
+export const defaultEngineSocket = '/run/docker.sock';
 
 /** The default interval between checks for leaked addresses. */
 export const defaultCheckIntervalMs = 60_000;

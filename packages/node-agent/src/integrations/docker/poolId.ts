@@ -36,12 +36,12 @@ export function fitsPool(
 }
 
 /** A random id for a new network. */
-export function newNetwork(): string {
+export function newNetworkId(): string {
   return networkIdPrefix + randomBytes(3).toString('hex');
 }
 
 /** True for a network that release 0.1.1 created. It misses the one in 256 whose id begins with `networkIdPrefix`. */
-export function isOfRelease({ network }: PoolId): boolean {
+export function isLegacyNetwork({ network }: PoolId): boolean {
   return !network.startsWith(networkIdPrefix);
 }
 
@@ -61,11 +61,11 @@ export function formatPoolId({ pool, prefix, network, range, exclude = [] }: Poo
 /** Parses Docker's `PoolID`. Returns undefined for a string that `formatPoolId` did not write. */
 export function parsePoolId(text: string): PoolId | undefined {
   const [head = '', ...exclude] = text.split(' !');
-  const [pool = '', subnet = '', network = '', part, more] = head.split(' ');
+  const [pool = '', subnet = '', network = '', rangeText, extra] = head.split(' ');
   const prefix = parseCidr(subnet);
-  const range = part === undefined ? undefined : parseCidr(part);
-  const isSound = /^[\da-f]{8}$/.test(network) && more === undefined && range?.ok !== false;
-  if (!prefix.ok || !isSound || !exclude.every((item) => parseSpan(item).ok)) return undefined;
+  const range = rangeText === undefined ? undefined : parseCidr(rangeText);
+  const isValid = /^[\da-f]{8}$/.test(network) && extra === undefined && range?.ok !== false;
+  if (!prefix.ok || !isValid || !exclude.every((item) => parseSpan(item).ok)) return undefined;
   return {
     pool,
     prefix: prefix.value,

@@ -11,8 +11,8 @@ import {
 import { outsideZoneText, zoneAdvice } from '@hedgerow/core/internal/zones';
 import type { Allocator, OpenPoolInfo } from '../../allocator/index.ts';
 import type { Reservations } from './kept.ts';
-import { formatPoolId, newNetwork, parsePoolId } from './poolId.ts';
-import { parseMasked, partIn, type RequestBody, textIn } from './said.ts';
+import { formatPoolId, newNetworkId, parsePoolId } from './poolId.ts';
+import { objectField, parseMaskedPrefix, type RequestBody, stringField } from './said.ts';
 
 /** Docker's name for a gateway, in requests and in answers. */
 export const gatewayLabel = 'com.docker.network.gateway';
@@ -27,24 +27,25 @@ export function requestPool(
 ): Result<object> {
   const pools = allocator.pools();
   if (!pools.ok) return pools;
-  const text = textIn(body, 'Pool');
-  if (text === '') return refuse('no-subnet', `Specify the pool: ${subnetsOf(pools.value)}`);
-  const subnet = parseMasked(text);
+  const text = stringField(body, 'Pool');
+  if (text === '')
+    return refuse('no-subnet', `Specify the pool: ${subnetChoicesText(pools.value)}`);
+  const subnet = parseMaskedPrefix(text);
   if (!subnet.ok) return subnet;
   const wanted = formatPrefix(subnet.value);
   // Also match the prefixes that a pool had before it grew, because Compose files and Swarm still name them.
   const pool = pools.value.find(({ prefix, grownFrom = [] }) =>
     [prefix, ...grownFrom].includes(wanted),
   );
-  if (pool === undefined) return refuse('no-pool', whyNone(pools.value, subnet.value));
+  if (pool === undefined) return refuse('no-pool', noPoolMessage(pools.value, subnet.value));
   if (pool.outsideZone !== undefined)
     return refuse('outside', `Cannot use ${wanted}: ${outsideZoneText([pool])}; ${zoneAdvice}`);
   if (pool.subnet === 'block') return refuse('blocks', noCommonSubnet(pool));
-  const range = rangeIn(pool, subnet.value, textIn(body, 'SubPool'));
+  const range = parseIpRange(pool, subnet.value, stringField(body, 'SubPool'));
   if (!range.ok) return range;
-  const exclude = excludedIn(partIn(body, 'Options'), subnet.value, pools.value);
+  const exclude = parseExclusions(objectField(body, 'Options'), subnet.value, pools.value);
   if (!exclude.ok) return exclude;
-  const network = newNetwork();
+  const network = newNetworkId();
   const id = {
     pool: pool.name,
     prefix: subnet.value,
@@ -63,7 +64,7 @@ export function releasePool(
   { reservations }: { readonly reservations: Reservations },
   body: RequestBody,
 ): Result<object> {
-  const id = parsePoolId(textIn(body, 'PoolID'));
+  const id = parsePoolId(stringField(body, 'PoolID'));
   if (id === undefined) return ok({});
   const removed = reservations.remove(
     reservations.entries().filter((entry) => entry.endsWith(` ${id.network}`)),
@@ -71,7 +72,7 @@ export function releasePool(
   return removed.ok ? ok({}) : removed;
 }
 
-function subnetsOf(pools: readonly OpenPoolInfo[]): string {
+function subnetChoicesText(pools: readonly OpenPoolInfo[]): string {
   const known = pools
     .filter(({ outsideZone }) => outsideZone === undefined)
     .map(({ name, prefix }) => `--subnet ${prefix} for ${name}`);
@@ -79,17 +80,17 @@ function subnetsOf(pools: readonly OpenPoolInfo[]): string {
   return known.join(', ') || 'the cluster has none yet, see `hedgerow pool ls`';
 }
 
-function whyNone(pools: readonly OpenPoolInfo[], subnet: Prefix): string {
+function noPoolMessage(pools: readonly OpenPoolInfo[], subnet: Prefix): string {
   const text = formatPrefix(subnet);
-  const whole = pools.find(({ prefix }) => {
+  const enclosingPool = pools.find(({ prefix }) => {
     const outer = parsePrefix(prefix);
     return outer.ok && covers(outer.value, subnet);
   });
-  if (whole === undefined) {
-    return `No pool has the prefix ${text}. Specify one of: ${subnetsOf(pools)}`;
+  if (enclosingPool === undefined) {
+    return `No pool has the prefix ${text}. Specify one of: ${subnetChoicesText(pools)}`;
   }
-  const both = `--subnet ${whole.prefix} --ip-range ${text}`;
-  return `${text} is only part of pool ${whole.name}, and containers see the whole pool as their subnet: write ${both}`;
+  const suggestedFlags = `--subnet ${enclosingPool.prefix} --ip-range ${text}`;
+  return `${text} is only part of pool ${enclosingPool.name}, and containers see the whole pool as their subnet: write ${suggestedFlags}`;
 }
 
 function noCommonSubnet({ name }: OpenPoolInfo): string {
@@ -99,13 +100,13 @@ function noCommonSubnet({ name }: OpenPoolInfo): string {
   );
 }
 
-function rangeIn(
+function parseIpRange(
   { name }: OpenPoolInfo,
   subnet: Prefix,
   text: string,
 ): Result<{ readonly range?: Prefix }> {
   if (text === '') return ok({});
-  const range = parseMasked(text);
+  const range = parseMaskedPrefix(text);
   if (!range.ok) return range;
   // Ignore a range that covers the whole subnet, as Docker's own allocator does.
   if (covers(range.value, subnet)) return ok({});
@@ -118,19 +119,19 @@ function rangeIn(
  * Returns the ranges of `--ipam-opt exclude=LIST` that overlap `subnet`, which the Docker network must not allocate.
  * Docker passes the same options for each subnet of a network, so items of other pools are skipped.
  */
-function excludedIn(
+function parseExclusions(
   options: RequestBody,
   subnet: Prefix,
   pools: readonly OpenPoolInfo[],
 ): Result<readonly string[]> {
   const keys = Object.keys(options).filter((key) => /^exclu(de[sd]?|sions?)$/i.test(key));
   const excluded: string[] = [];
-  for (const item of keys.flatMap((key) => splitList(textIn(options, key).trim()))) {
+  for (const item of keys.flatMap((key) => splitList(stringField(options, key).trim()))) {
     const span = parseSpan(item);
     if (!span.ok) return refuse('bad-exclude', `--ipam-opt exclude: ${span.error.message}`);
-    const touches = (prefix: Prefix): boolean => spansOverlap(span.value, spanOf(prefix));
-    if (touches(subnet)) excluded.push(formatSpan(span.value));
-    else if (!pools.some(({ prefix }) => touches(prefixOf(prefix))))
+    const overlapsRange = (prefix: Prefix): boolean => spansOverlap(span.value, spanOf(prefix));
+    if (overlapsRange(subnet)) excluded.push(formatSpan(span.value));
+    else if (!pools.some(({ prefix }) => overlapsRange(prefixOf(prefix))))
       return refuse('outside', `--ipam-opt exclude: ${item} is in no pool; correct or remove it`);
   }
   return ok(excluded);

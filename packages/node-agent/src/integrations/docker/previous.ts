@@ -35,16 +35,16 @@ export class UnnamedContainers {
   #timer: NodeJS.Timeout | undefined;
   #pauseMs = 0;
   #isInBurst = false;
-  #answeredMs = 0;
+  #lastAnswerMs = 0;
 
   /** Also looks for the names of running containers, because an earlier driver may not have recorded them. */
   constructor(allocator: Allocator, network: string, engine: string, signal: AbortSignal) {
     this.#options = { allocator, network, engine, signal };
     this.#previous = new PreviousNames(allocator.runDir, network);
-    const held = allocator.list();
-    this.#unnamed = new Set(held.ok ? held.value.map(({ address }) => address) : []);
+    const allocations = allocator.list();
+    this.#unnamed = new Set(allocations.ok ? allocations.value.map(({ address }) => address) : []);
     signal.addEventListener('abort', () => clearTimeout(this.#timer));
-    this.#learnAfter(firstPauseMs);
+    this.#scheduleLookup(firstPauseMs);
   }
 
   /**
@@ -53,7 +53,7 @@ export class UnnamedContainers {
    */
   async nameFor({ pool, network }: PoolId, mac: string | undefined): Promise<string | undefined> {
     const { engine, signal } = this.#options;
-    this.#isInBurst &&= performance.now() - this.#answeredMs < burstGapMs;
+    this.#isInBurst &&= performance.now() - this.#lastAnswerMs < burstGapMs;
     if (this.#isInBurst || (mac && this.#previous.filterKnown(pool, [mac]).length > 0)) return mac;
     const select = (names: readonly string[]): ReadonlySet<string> =>
       new Set(this.#previous.filterKnown(pool, names));
@@ -65,26 +65,27 @@ export class UnnamedContainers {
   }
 
   /** Notes the end of a request, and the address that it got, if any. */
-  answered(address: string | undefined): void {
-    this.#answeredMs = performance.now();
+  noteAnswer(address: string | undefined): void {
+    this.#lastAnswerMs = performance.now();
     if (address === undefined) return;
     this.#unnamed.add(address);
-    if (this.#timer === undefined || this.#pauseMs > firstPauseMs) this.#learnAfter(firstPauseMs);
+    if (this.#timer === undefined || this.#pauseMs > firstPauseMs)
+      this.#scheduleLookup(firstPauseMs);
   }
 
-  #learnAfter(pauseMs: number): void {
+  #scheduleLookup(pauseMs: number): void {
     clearTimeout(this.#timer);
     this.#timer = undefined;
     this.#pauseMs = pauseMs;
     if (this.#unnamed.size > 0 && !this.#options.signal.aborted)
-      this.#timer = setTimeout(() => void this.#learn(), pauseMs).unref();
+      this.#timer = setTimeout(() => void this.#lookUpNames(), pauseMs).unref();
   }
 
-  async #learn(): Promise<void> {
+  async #lookUpNames(): Promise<void> {
     for (const address of this.#unnamed)
       if (this.#macAt(address) === undefined) this.#unnamed.delete(address);
     // Do not call Docker without need, because systemd would start one that the user has just stopped.
-    if (this.#unnamed.size === 0) return this.#learnAfter(firstPauseMs);
+    if (this.#unnamed.size === 0) return this.#scheduleLookup(firstPauseMs);
     const networks = await readAllNetworks(
       this.#options.engine,
       ({ IPAM }) => IPAM?.Driver !== 'default',
@@ -95,7 +96,7 @@ export class UnnamedContainers {
       this.#previous.record(address, [withoutTaskId(name), mac]);
       this.#unnamed.delete(address);
     }
-    this.#learnAfter(Math.min(this.#pauseMs + pauseStepMs, maxPauseMs));
+    this.#scheduleLookup(Math.min(this.#pauseMs + pauseStepMs, maxPauseMs));
   }
 
   /** The MAC address of the Docker container to which the address is allocated, by any network or by `network`. */

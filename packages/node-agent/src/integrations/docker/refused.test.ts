@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { silentLog } from '../../contract/log.ts';
 import { StartLog } from '../restart/startLog.ts';
-import { retryNote, startRefused } from './refused.ts';
+import { retryNote, startRefusedContainers } from './refused.ts';
 
 const refusal = `remote: no free address (${retryNote})`;
 const refused = { policy: 'always', error: refusal, status: 'exited', mode: 'hedgerow' };
@@ -49,9 +49,9 @@ async function attempt(
     rmSync(home, { recursive: true });
   });
   const socket = join(home, 'engine.sock');
-  expect(await startRefused(socket, log, signal), 'while Docker is down').toBe(false);
+  expect(await startRefusedContainers(socket, log, signal), 'while Docker is down').toBe(false);
   await new Promise<void>((resolve) => server.listen(socket, resolve));
-  return { isDone: await startRefused(socket, log, signal), started };
+  return { isDone: await startRefusedContainers(socket, log, signal), started };
 }
 
 it('the driver starts containers that were refused an address, then those that share their network, and no others', async () => {

@@ -31,7 +31,7 @@ function isRefusal(error: string): boolean {
   return error.includes(retryNote) || driverMissing.test(error);
 }
 
-function wantsToRun({ isIdle, restartPolicy }: Container): boolean {
+function shouldRestart({ isIdle, restartPolicy }: Container): boolean {
   return isIdle && restartPolicy !== 'no';
 }
 
@@ -39,26 +39,26 @@ function wantsToRun({ isIdle, restartPolicy }: Container): boolean {
  * Tries once to start each container that was refused an address, oldest first, and then the containers that share the
  * network of another. Returns false if a later attempt is needed.
  */
-export async function startRefused(
+export async function startRefusedContainers(
   engine: string,
   log: StartLog,
   signal: AbortSignal,
 ): Promise<boolean> {
   const idle = await readIdleContainers(engine, signal);
   if (!idle.ok) return false;
-  const candidates = idle.value.containers.filter(wantsToRun);
+  const candidates = idle.value.containers.filter(shouldRestart);
   const outcomes: Outcome[] = [];
   for (const container of candidates.filter(({ error }) => isRefusal(error)))
     outcomes.push(await start(engine, container, log, signal));
   // Also start containers that share another's network. They fail even if the other only had to wait for its address.
   for (const container of candidates.filter(({ error }) => parentStopped.test(error))) {
-    const isDue = await runsOnHedgerow(
+    const parentRuns = await runsOnHedgerow(
       engine,
       container.networkMode.replace('container:', ''),
       signal,
     );
-    if (!isDue.ok) outcomes.push('later');
-    else if (isDue.value) outcomes.push(await start(engine, container, log, signal));
+    if (!parentRuns.ok) outcomes.push('later');
+    else if (parentRuns.value) outcomes.push(await start(engine, container, log, signal));
   }
   return idle.value.isComplete && !outcomes.includes('later');
 }
@@ -89,18 +89,18 @@ async function start(
   // Read the container again, because the user may have changed it while earlier ones were starting.
   const current = await readContainer(engine, id, signal);
   if (!current.ok) return 'later';
-  if (!current.value?.error || !wantsToRun(current.value)) return 'never';
+  if (!current.value?.error || !shouldRestart(current.value)) return 'never';
   const started = await startContainer(engine, id, signal);
   if (started.ok) {
-    log.started(name);
+    log.logStarted(name);
     return 'started';
   }
   const { code, message } = started.error;
   if (code === 'engine') return 'later';
   if (isRefusal(message)) {
-    log.waits(name, message);
+    log.logWaiting(name, message);
     return 'later';
   }
-  log.failed(name, message);
+  log.logFailed(name, message);
   return 'never';
 }

@@ -6,13 +6,13 @@ import { enclosingPrefix, type Prefix, parseAddress, parsePrefix } from '@hedger
 export type RequestBody = Readonly<Record<string, unknown>>;
 
 /** The string in field `name`, or '' if it is missing or not a string. */
-export function textIn(body: RequestBody, name: string): string {
+export function stringField(body: RequestBody, name: string): string {
   const value = body[name];
   return typeof value === 'string' ? value : '';
 }
 
 /** The object in field `name`. Empty if it is missing or `null`, which Docker sends for no options. */
-export function partIn(body: RequestBody, name: string): RequestBody {
+export function objectField(body: RequestBody, name: string): RequestBody {
   const value = body[name];
   return typeof value === 'object' && value !== null ? { ...value } : {};
 }
@@ -21,7 +21,7 @@ export function partIn(body: RequestBody, name: string): RequestBody {
  * Like `parsePrefix`, but clears host bits, as Docker's own allocator does: `10.0.0.1/24` is `10.0.0.0/24`. Docker
  * passes prefixes on as the user typed them.
  */
-export function parseMasked(text: string): Result<Prefix> {
+export function parseMaskedPrefix(text: string): Result<Prefix> {
   const parsed = parsePrefix(text);
   if (parsed.ok || parsed.error.code !== 'host-bits') return parsed;
   const [start = '', length] = text.split('/');

@@ -5,16 +5,16 @@ import { clearSocket, listenPrivately } from '../../api/socket.ts';
 import type { RequestBody } from './said.ts';
 
 /** Handles one call, and returns the response body. Undefined for an unknown path. */
-export type Answer = (path: string, requestBody: RequestBody) => Promise<object | undefined>;
+export type CallHandler = (path: string, requestBody: RequestBody) => Promise<object | undefined>;
 
 const contentType = 'application/vnd.docker.plugins.v1.2+json';
 /** The size limit of a request body. Docker's have a few hundred bytes. */
 const maxBytes = 64 * 1024;
 
-/** Serves `answer` over HTTP. Reports its exceptions to Docker and to `onBug`. */
-export function createCallServer(answer: Answer, onBug: (error: unknown) => void): Server {
+/** Serves `handler` over HTTP. Reports its exceptions to Docker and to `onBug`. */
+export function createCallServer(handler: CallHandler, onBug: (error: unknown) => void): Server {
   return createServer(async (request, response) => {
-    const { status, body } = await replyTo(request, answer).catch((error: unknown) => {
+    const { status, body } = await replyTo(request, handler).catch((error: unknown) => {
       onBug(error);
       return { status: 200, body: { Error: `internal error in the driver: ${error}` } };
     });
@@ -25,10 +25,10 @@ export function createCallServer(answer: Answer, onBug: (error: unknown) => void
   });
 }
 
-async function replyTo(request: IncomingMessage, answer: Answer) {
+async function replyTo(request: IncomingMessage, handler: CallHandler) {
   const requestBody = await read(request);
   const body = requestBody.ok
-    ? await answer(request.url ?? '', requestBody.value)
+    ? await handler(request.url ?? '', requestBody.value)
     : { Error: requestBody.error.message };
   if (body !== undefined) return { status: 200, body };
   return { status: 404, body: { Err: `Unknown endpoint ${request.url}.` } };
@@ -53,10 +53,13 @@ async function read(request: IncomingMessage): Promise<Result<RequestBody>> {
 }
 
 /** The file descriptor of the first socket that systemd passes to a service: see sd_listen_fds(3). */
-const firstHanded = 3;
+const firstActivationFd = 3;
 
 /** True if socket activation, as by systemd, has passed a socket to this process. */
-export function isHanded(env: Readonly<Record<string, string | undefined>>, pid: number): boolean {
+export function isSocketActivated(
+  env: Readonly<Record<string, string | undefined>>,
+  pid: number,
+): boolean {
   return Number(env.LISTEN_PID) === pid && Number(env.LISTEN_FDS) >= 1;
 }
 
@@ -73,6 +76,6 @@ export async function listen(server: Server, path: string | undefined): Promise<
     server.once('error', ({ message }) => {
       resolve(refuse('socket', `Cannot use the socket that systemd passed: ${message}`));
     });
-    server.listen({ fd: firstHanded }, () => resolve(ok(undefined)));
+    server.listen({ fd: firstActivationFd }, () => resolve(ok(undefined)));
   });
 }

@@ -8,7 +8,7 @@ import { formatPrefix } from '@hedgerow/core/address';
 import { checkAttachment } from '@hedgerow/core/claims';
 import { expect, it, onTestFinished } from 'vitest';
 import { readNetwork } from '../docker/index.ts';
-import { foreignOf } from './dockerSource.ts';
+import { leaseFromEndpoint } from './dockerSource.ts';
 
 async function read(config: readonly object[], Containers: object = {}) {
   const folder = mkdtempSync(join(tmpdir(), 'hedgerow-engine-'));
@@ -46,7 +46,7 @@ it.each([
 it('names an endpoint without a MAC address by its container', async () => {
   const endpoint = { Name: 'web', MacAddress: '', IPv4Address: '192.0.2.1/24', IPv6Address: '' };
   const network = must(await read([{ Subnet }], { c41f: endpoint }));
-  const [foreign] = network?.endpoints.map(foreignOf) ?? [];
+  const [foreign] = network?.endpoints.map(leaseFromEndpoint) ?? [];
   expect(foreign).toMatchObject({ address: '192.0.2.1', container: 'c41f', name: 'web' });
   const attachment = { network: 'docker', containerId: 'c41f', ifname: foreign?.interface ?? '' };
   expect(checkAttachment(attachment).ok).toBe(true);

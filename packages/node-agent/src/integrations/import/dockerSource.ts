@@ -14,17 +14,23 @@ import { single } from '../../support/addresses.ts';
 import { fileErrorText } from '../../support/fileErrorText.ts';
 import { shellQuote } from '../../support/text.ts';
 import { type DockerNetwork, readAllNetworks, readNetwork } from '../docker/index.ts';
-import { duplicatesHere } from './duplicates.ts';
-import { type ClusterState, heldHere, placeOf, rangesIn, readCluster } from './fence.ts';
-import { addressIn } from './goJson.ts';
+import { localDuplicates } from './duplicates.ts';
+import {
+  type ClusterState,
+  currentRunPaths,
+  locallyHeldAddresses,
+  rangesByPool,
+  readCluster,
+} from './fence.ts';
+import { parseGoAddress } from './goJson.ts';
 import { inspectMachine, type Machine } from './machine.ts';
-import { otherNetworks, signsInFiles, writeRecord } from './otherNetworks.ts';
-import { isIn, isReserved, planSteps, poolOf } from './plan.ts';
-import { allowedIn, fitOf, poolAdvice } from './poolFit.ts';
-import type { Foreign, Plan, PoolRange, Site, Source, Step } from './types.ts';
+import { evidenceFromFiles, otherNetworks, writeRecord } from './otherNetworks.ts';
+import { isInPrefixes, isReserved, planSteps, poolOf } from './plan.ts';
+import { allowedSpans, checkPoolFit, poolAdvice } from './poolFit.ts';
+import type { Foreign, ImportSite, Plan, PoolRange, Source, Step } from './types.ts';
 
 /** What one run of `hedgerow import` has read about this node, its cluster and Docker. */
-interface Known {
+interface ImportContext {
   readonly allocator: Allocator;
   readonly cluster: ClusterState;
   readonly machine: Machine;
@@ -35,30 +41,30 @@ interface Known {
  * Returns a Docker network as the source of an import. Codes of its `plan`: `engine`, `unknown`, `other-ipam`, `blind`,
  * `io`, and those of `callAgent`.
  */
-export function dockerSource(site: Site, engine: string, name: string): Source {
+export function dockerSource(site: ImportSite, engine: string, name: string): Source {
   return {
     ranges: 'unknown',
     async plan() {
       const found = await readNetwork(engine, name);
       if (!found.ok) return found;
-      const known = await readKnown(site, engine);
-      if (!known.ok) return known;
+      const context = await readContext(site, engine);
+      if (!context.ok) return context;
       if (found.value?.driver === 'default')
-        return ok(planNetwork(site, name, found.value, known.value));
+        return ok(planNetwork(site, name, found.value, context.value));
       const ranges = rememberedRanges(site, name);
       if (!ranges.ok) return ranges;
       if (ranges.value !== undefined && (found.value?.driver ?? 'hedgerow') === 'hedgerow')
-        return planRemoved(site, name, ranges.value, known.value);
+        return planRemovedNetwork(site, name, ranges.value, context.value);
       if (found.value === undefined)
         return refuse('unknown', `Docker has no network ${name}. See "docker network ls".`);
-      const has = `Network ${name} uses the IPAM driver "${found.value.driver}"`;
-      return refuse('other-ipam', `${has}; only Docker's default driver can be imported.`);
+      const driverText = `Network ${name} uses the IPAM driver "${found.value.driver}"`;
+      return refuse('other-ipam', `${driverText}; only Docker's default driver can be imported.`);
     },
-    remember: ({ ranges }) => writeRecord(site, recordPath(site, name), ranges),
+    saveUndoData: ({ ranges }) => writeRecord(site, recordPath(site, name), ranges),
   };
 }
 
-async function readKnown(site: Site, engine: string): Promise<Result<Known>> {
+async function readContext(site: ImportSite, engine: string): Promise<Result<ImportContext>> {
   const allocator = site.allocatorOf('docker');
   if (!allocator.ok) return allocator;
   const cluster = await readCluster(site);
@@ -79,13 +85,13 @@ async function readKnown(site: Site, engine: string): Promise<Result<Known>> {
  * Returns the fields of an import plan that give this Docker network's name and ranges, and list the other networks
  * that allocate in those ranges.
  */
-function inRanges(
-  site: Site,
+function rangeFields(
+  site: ImportSite,
   name: string,
   ranges: readonly PoolRange[],
-  { cluster, networks }: Known,
+  { cluster, networks }: ImportContext,
 ): Pick<Plan, 'ranges' | 'names' | 'otherNetworks'> {
-  const signs = [...networks]
+  const candidates = [...networks]
     .filter(([other, { driver }]) => other !== name && driver === 'default')
     .map(([other, { space }]) => ({
       name: other,
@@ -96,8 +102,8 @@ function inRanges(
   return {
     ...own,
     otherNetworks: otherNetworks(site, cluster, { ...own, sharing: 'unknown' }, [
-      ...signs,
-      ...signsInFiles(),
+      ...candidates,
+      ...evidenceFromFiles(),
     ]),
   };
 }
@@ -106,22 +112,22 @@ function inRanges(
  * Plans to release the addresses of a removed network. The driver and the agent would do so within minutes, but the
  * network that replaces it needs them now.
  */
-async function planRemoved(
-  site: Site,
+async function planRemovedNetwork(
+  site: ImportSite,
   name: string,
   ranges: readonly PoolRange[],
-  known: Known,
+  context: ImportContext,
 ): Promise<Result<Plan>> {
-  const { allocator, cluster, machine, networks } = known;
-  const [listed, place] = [allocator.list(), placeOf(site)];
+  const { allocator, cluster, machine, networks } = context;
+  const [listed, runPaths] = [allocator.list(), currentRunPaths(site)];
   if (!listed.ok) return listed;
-  if (!place.ok) return place;
-  const held = [...heldHere(cluster)];
+  if (!runPaths.ok) return runPaths;
+  const held = [...locallyHeldAddresses(cluster)];
   const live = new Set([
     ...[...networks.values()].flatMap(({ endpoints }) => endpoints.map(({ address }) => address)),
-    ...machine.here.keys(),
+    ...machine.netnsByAddress.keys(),
     ...addressesOfHost(),
-    ...(await addressesInSandboxes(place.value, held)),
+    ...(await addressesInSandboxes(runPaths.value, held)),
   ]);
   const steps = [
     ...listed.value.filter(({ attachment }) => attachment.interface.startsWith('import.')),
@@ -133,7 +139,7 @@ async function planRemoved(
     return [{ ...attachment, address, pool, network: 'docker', netns: '', state: 'gone', reason }];
   });
   return ok({
-    ...inRanges(site, name, ranges, known),
+    ...rangeFields(site, name, ranges, context),
     steps,
     objections: [],
     exclusions: [],
@@ -142,22 +148,35 @@ async function planRemoved(
   });
 }
 
-function planNetwork(site: Site, name: string, old: DockerNetwork, known: Known): Plan {
-  const { allocator, cluster, machine } = known;
+function planNetwork(
+  site: ImportSite,
+  name: string,
+  old: DockerNetwork,
+  context: ImportContext,
+): Plan {
+  const { allocator, cluster, machine } = context;
   const { subnets, space } = old;
-  const leases = old.endpoints.map(foreignOf);
-  const duplicates = duplicatesHere(machine, leases);
+  const leases = old.endpoints.map(leaseFromEndpoint);
+  const duplicates = localDuplicates(machine, leases);
   // Trust Docker's API, which is never out of date. An endpoint is in use even if no interface has its address, and an
   // address that the API does not list belongs to another network.
-  const facts = { allocator, cluster, duplicates, here: machine.here, onHost: [], subnets, space };
-  const outside = subnets.filter((subnet) => rangesIn(cluster, [subnet]).length === 0);
+  const facts = {
+    allocator,
+    cluster,
+    duplicates,
+    netnsByAddress: machine.netnsByAddress,
+    onHost: [],
+    subnets,
+    space,
+  };
+  const outside = subnets.filter((subnet) => rangesByPool(cluster, [subnet]).length === 0);
   const exclusions = missingExclusions(cluster, old.reserved);
   const inUse = exclusions.filter(({ address }) => {
     const holder = allocator.holder(address);
     return holder.ok && holder.value !== undefined;
   });
   return {
-    ...inRanges(site, name, rangesIn(cluster, space), known),
+    ...rangeFields(site, name, rangesByPool(cluster, space), context),
     steps: planSteps(facts, leases),
     exclusions,
     duplicates: [...duplicates.values()],
@@ -165,7 +184,7 @@ function planNetwork(site: Site, name: string, old: DockerNetwork, known: Known)
     objections: [
       ...outside.map((subnet) => {
         const gateway =
-          addressIn(old.reserved.find((each) => isIn([subnet], each)) ?? '') ?? 'none';
+          parseGoAddress(old.reserved.find((each) => isInPrefixes([subnet], each)) ?? '') ?? 'none';
         const command = poolAdvice(cluster, { subnet, gateway, isRouted: true });
         return `no pool contains ${formatPrefix(subnet)}: ${command} adds one`;
       }),
@@ -187,8 +206,8 @@ function planNetwork(site: Site, name: string, old: DockerNetwork, known: Known)
 
 /** Warns the operator of the addresses that the old Docker network could use, but that the pools do not allow. */
 function poolNotes(cluster: ClusterState, old: DockerNetwork): readonly string[] {
-  const reserved = old.reserved.flatMap((each) => addressIn(each) ?? []).map(single);
-  const ranges = rangesIn(
+  const reserved = old.reserved.flatMap((each) => parseGoAddress(each) ?? []).map(single);
+  const ranges = rangesByPool(
     cluster,
     old.space.flatMap((part) => subtract(part, reserved)),
   );
@@ -198,10 +217,10 @@ function poolNotes(cluster: ClusterState, old: DockerNetwork): readonly string[]
     const fixed = old.endpoints
       .map(({ address }) => address)
       .filter((address) => poolOf(cluster, address) === pool)
-      .filter((address) => allowedIn(pool, [single(must(parseAddress(address)))]).length === 0);
+      .filter((address) => allowedSpans(pool, [single(must(parseAddress(address)))]).length === 0);
     const command = `hedgerow pool set ${pool.name} ${fixed.map((each) => `static+=${each}`).join(' ')}`;
     return [
-      ...fitOf(pool, { space, mayRequest: true, hasFallback: true, nodes: 1 }).notes,
+      ...checkPoolFit(pool, { space, mayRequest: true, hasFallback: true, nodes: 1 }).notes,
       ...(fixed.length > 0
         ? [
             `pool ${pool.name} would refuse a request for ${fixed.join(', ')}. For fixed addresses, run \`${command}\``,
@@ -215,7 +234,12 @@ function poolNotes(cluster: ClusterState, old: DockerNetwork): readonly string[]
  * Converts a Docker endpoint into an address to import. The driver identifies a container by its MAC address, which an
  * ipvlan endpoint lacks.
  */
-export function foreignOf({ address, mac, id, name }: DockerNetwork['endpoints'][number]): Foreign {
+export function leaseFromEndpoint({
+  address,
+  mac,
+  id,
+  name,
+}: DockerNetwork['endpoints'][number]): Foreign {
   const container = mac.replaceAll(':', '-') || id;
   // Each address of a container is an allocation of its own, because the driver releases them separately.
   const ifname = `import.${randomBytes(3).toString('hex')}`;
@@ -229,13 +253,13 @@ function missingExclusions(cluster: ClusterState, reserved: readonly string[]): 
   });
 }
 
-function recordPath({ stateDir }: Site, name: string): string {
+function recordPath({ stateDir }: ImportSite, name: string): string {
   return join(stateDir, 'docker-imports', `${encodeURIComponent(name)}.json`);
 }
 
 /** The ranges of a network that was imported on this node; undefined if it was not. Code: `io`. */
 export function rememberedRanges(
-  site: Site,
+  site: ImportSite,
   name: string,
 ): Result<readonly PoolRange[] | undefined> {
   const path = recordPath(site, name);

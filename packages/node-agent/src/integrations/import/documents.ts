@@ -21,19 +21,19 @@ export interface Documents {
   readonly isJson: boolean;
 }
 
-interface Parsed {
+interface ParsedDocument {
   readonly value: unknown;
   replaced(keys: KeyPath, text: string): string;
 }
 
 /** The text of each pipe, by path. A pipe can be read only once, but an import reads its files several times. */
-const pipes = new Map<string, string>();
+const pipeContents = new Map<string, string>();
 
 /** The text of a file. Code: `input`. */
 export function readText(path: string, kind: InputKind): Result<string> {
   try {
-    const text = pipes.get(path) ?? readInputText(path, kind);
-    if (!statSync(path).isFile()) pipes.set(path, text);
+    const text = pipeContents.get(path) ?? readInputText(path, kind);
+    if (!statSync(path).isFile()) pipeContents.set(path, text);
     return ok(text);
   } catch (error) {
     return refuse('input', `${path} cannot be read: ${fileErrorText(error)}. Nothing was changed.`);
@@ -49,13 +49,13 @@ export function readDocuments(path: string, kind: InputKind): Result<Documents> 
   if (!text.ok) return text;
   const json = /^\s*[{[/`]/.test(text.value) ? fromJson(path, text.value) : undefined;
   const isJson = json?.ok === true;
-  const parsed = isJson ? json : orYaml(path, text.value, json);
+  const parsed = isJson ? json : parseYamlFallback(path, text.value, json);
   if (!parsed.ok) return parsed;
   const items: Item[] = [];
   for (const { value, replaced } of parsed.value) {
     if (isFields(value) && isFields(value['metadata']) && value['metadata']['continue'])
       return badFile(path, 'it is one page of a longer list: save the whole list with kubectl');
-    for (const [keys, fields] of unpacked(value)) {
+    for (const [keys, fields] of unpackList(value)) {
       if (!isFields(fields)) return badFile(path, 'it must contain JSON or YAML objects');
       items.push({ fields, withConfig: (config) => replaced([...keys, 'spec', 'config'], config) });
     }
@@ -63,7 +63,7 @@ export function readDocuments(path: string, kind: InputKind): Result<Documents> 
   return parsed.value.length > 0 ? ok({ items, isJson }) : badFile(path, 'it is empty');
 }
 
-function unpacked(value: unknown): readonly (readonly [KeyPath, unknown])[] {
+function unpackList(value: unknown): readonly (readonly [KeyPath, unknown])[] {
   if (Array.isArray(value)) return value.map((each, at) => [[at], each]);
   if (!isFields(value) || !('items' in value)) return [[[], value]];
   const items = value['items'] ?? [];
@@ -87,18 +87,21 @@ export function jsonText(value: unknown): string {
   return `${JSON.stringify(value, undefined, 2)}\n`;
 }
 
-function fromJson(path: string, text: string): Result<readonly Parsed[]> {
+function fromJson(path: string, text: string): Result<readonly ParsedDocument[]> {
   const parsed = parseJson(path, text);
   if (!parsed.ok) return parsed;
   const { value } = parsed;
-  return ok([{ value, replaced: (keys, by) => jsonText(replacedIn(value, keys, by)) }]);
+  return ok([
+    { value, replaced: (keys, replacement) => jsonText(replaceAt(value, keys, replacement)) },
+  ]);
 }
 
-function replacedIn(value: unknown, keys: KeyPath, by: string): unknown {
+function replaceAt(value: unknown, keys: KeyPath, replacement: string): unknown {
   const [key, ...rest] = keys;
-  if (key === undefined) return by;
-  if (Array.isArray(value)) return value.map((x, at) => (at === key ? replacedIn(x, rest, by) : x));
-  return { ...(value as Fields), [key]: replacedIn((value as Fields)[key], rest, by) };
+  if (key === undefined) return replacement;
+  if (Array.isArray(value))
+    return value.map((x, at) => (at === key ? replaceAt(x, rest, replacement) : x));
+  return { ...(value as Fields), [key]: replaceAt((value as Fields)[key], rest, replacement) };
 }
 
 /**
@@ -106,14 +109,14 @@ function replacedIn(value: unknown, keys: KeyPath, by: string): unknown {
  * then counts only if it consists of Kubernetes objects, and otherwise `json` is returned. The exception exists because
  * kubectl also accepts consecutive JSON objects, and YAML in braces.
  */
-function orYaml(
+function parseYamlFallback(
   path: string,
   text: string,
-  json: Result<readonly Parsed[]> | undefined,
-): Result<readonly Parsed[]> {
+  json: Result<readonly ParsedDocument[]> | undefined,
+): Result<readonly ParsedDocument[]> {
   if (json === undefined) return fromYaml(path, text);
   const yaml = fromYaml(path, separateObjects(text));
-  const isObject = ({ value }: Parsed): boolean => isFields(value) && 'kind' in value;
+  const isObject = ({ value }: ParsedDocument): boolean => isFields(value) && 'kind' in value;
   return yaml.ok && yaml.value.length > 0 && yaml.value.every(isObject) ? yaml : json;
 }
 
@@ -122,18 +125,21 @@ export function separateObjects(text: string): string {
   return text.replaceAll(/}[ \t\r\n]*\n(?={)/g, '}\n---\n');
 }
 
-function fromYaml(path: string, text: string): Result<readonly Parsed[]> {
+function fromYaml(path: string, text: string): Result<readonly ParsedDocument[]> {
   try {
     const yaml = parseYaml(text);
     const values = valuesOf(yaml);
-    const parsed = yaml.documents.map((document, at): Parsed => {
-      const replaced: Parsed['replaced'] = (keys, by) => {
-        const edited = /^\s*{/.test(text) ? undefined : withScalar(yaml, document, keys, by);
-        const folded = by.trim().replaceAll(/\n */g, ' ');
-        if (edited && hasValues(edited, replacedIn(values, [at, ...keys], folded))) return edited;
+    const parsed = yaml.documents.map((document, at): ParsedDocument => {
+      const replaced: ParsedDocument['replaced'] = (keys, replacement) => {
+        const edited = /^\s*{/.test(text)
+          ? undefined
+          : withScalar(yaml, document, keys, replacement);
+        const singleLine = replacement.trim().replaceAll(/\n */g, ' ');
+        if (edited && hasValues(edited, replaceAt(values, [at, ...keys], singleLine)))
+          return edited;
         // Serialize all documents again. An alias or a repeated key leads to the value, so it cannot be edited in
         // place.
-        return (replacedIn(values, [at, ...keys], by) as readonly unknown[])
+        return (replaceAt(values, [at, ...keys], replacement) as readonly unknown[])
           .flatMap((each) => (each === null ? [] : stringify(each, { compat: 'yaml-1.1' })))
           .join('---\n');
       };
@@ -141,7 +147,7 @@ function fromYaml(path: string, text: string): Result<readonly Parsed[]> {
     });
     return ok(parsed.filter(({ value }) => value !== null));
   } catch (error) {
-    return notYaml(path, error as Error);
+    return invalidYamlRefusal(path, error as Error);
   }
 }
 
@@ -157,6 +163,6 @@ function hasValues(text: string, values: unknown): boolean {
   }
 }
 
-function notYaml(path: string, { message }: Error): Result<never> {
+function invalidYamlRefusal(path: string, { message }: Error): Result<never> {
   return badFile(path, `it is neither JSON nor YAML: ${message.replace(/:?\n.*/s, '')}`);
 }

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import type { MigratingMember } from '../../contract/migrations.ts';
 import type { NodeReport } from '../../contract/status.ts';
-import { rivalry } from './duplicates.ts';
+import { remoteDuplicateWarning } from './duplicates.ts';
 
 const address = '10.0.0.3';
 
@@ -14,7 +14,7 @@ function findingFor(
 ) {
   const told = { pools: [{ pool: 'lan', blocks: [{ prefix, used, usable }] }] };
   const member = migrating && ({ held: [], own: [], ...migrating } as MigratingMember);
-  return rivalry(
+  return remoteDuplicateWarning(
     { address, pool: 'lan' },
     { name: 'birch', told } as unknown as NodeReport,
     member,

@@ -6,7 +6,7 @@ import { callAgent } from '../../api/index.ts';
 import type { MigrationReport, MigrationStep } from '../../contract/migrations.ts';
 import type { PoolReport } from '../../contract/pools.ts';
 import { readBootId } from '../../rundir/index.ts';
-import type { PoolRange, Site } from './types.ts';
+import type { ImportSite, PoolRange } from './types.ts';
 
 /** The cluster as this node's agent knows it. */
 export interface ClusterState {
@@ -17,7 +17,7 @@ export interface ClusterState {
 }
 
 /** Asks the agent for the pools, their migrations and the member count. Codes: those of `callAgent`. */
-export async function readCluster({ runDir }: Site): Promise<Result<ClusterState>> {
+export async function readCluster({ runDir }: ImportSite): Promise<Result<ClusterState>> {
   const pools = await callAgent(runDir, 'GET /v1/pools');
   if (!pools.ok) return pools;
   const migrations = await callAgent(runDir, 'GET /v1/migrations');
@@ -29,19 +29,21 @@ export async function readCluster({ runDir }: Site): Promise<Result<ClusterState
 }
 
 /** Returns the location of the current boot's files in the run directory. Code: `io`. */
-export function placeOf({ runDir }: Site): Result<RunPlace> {
-  const place = runPlace(runDir, readBootId());
-  return place ? ok(place) : refuse('io', 'Cannot read the boot id of this machine: mount /proc.');
+export function currentRunPaths({ runDir }: ImportSite): Result<RunPlace> {
+  const runPaths = runPlace(runDir, readBootId());
+  return runPaths
+    ? ok(runPaths)
+    : refuse('io', 'Cannot read the boot id of this machine: mount /proc.');
 }
 
 /** Has the agent run the migration steps in order, and stops at the first refusal. Each step can be repeated. */
 export async function migrate(
-  { runDir }: Site,
+  { runDir }: ImportSite,
   steps: readonly MigrationStep[],
 ): Promise<Result<void>> {
   for (const step of steps) {
-    const taken = await callAgent(runDir, 'POST /v1/migrations', step);
-    if (!taken.ok) return taken;
+    const result = await callAgent(runDir, 'POST /v1/migrations', step);
+    if (!result.ok) return result;
   }
   return ok(undefined);
 }
@@ -52,7 +54,7 @@ export function migrationOf(cluster: ClusterState, pool: string): MigrationRepor
 }
 
 /** This node's stage in the open migration of a pool; undefined while none is open. */
-export function stageIn(
+export function ownMigrationStage(
   cluster: ClusterState,
   pool: string,
 ): MigrationReport['members'][number]['stage'] | undefined {
@@ -61,17 +63,20 @@ export function stageIn(
 }
 
 /** The addresses that stay fenced because they are in use on this node. */
-export function heldHere({ migrations }: ClusterState): ReadonlySet<string> {
+export function locallyHeldAddresses({ migrations }: ClusterState): ReadonlySet<string> {
   return new Set(migrations.flatMap(({ members }) => members[0]?.held ?? []));
 }
 
 /** The parts of `space` that lie in pools, by pool. */
-export function rangesIn({ pools }: ClusterState, space: readonly Prefix[]): readonly PoolRange[] {
+export function rangesByPool(
+  { pools }: ClusterState,
+  space: readonly Prefix[],
+): readonly PoolRange[] {
   return pools.flatMap(({ name, prefix }) => {
-    const whole = prefixOf(prefix);
+    const poolPrefix = prefixOf(prefix);
     const range = space
-      .filter((part) => overlaps(whole, part))
-      .map((part) => formatPrefix(covers(whole, part) ? part : whole));
+      .filter((part) => overlaps(poolPrefix, part))
+      .map((part) => formatPrefix(covers(poolPrefix, part) ? part : poolPrefix));
     return range.length === 0 ? [] : [{ pool: name, range }];
   });
 }

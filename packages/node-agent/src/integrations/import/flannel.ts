@@ -8,7 +8,16 @@ import { ok, type Result } from '@hedgerow/core';
 import { formatPrefix, type Prefix, sizeOf } from '@hedgerow/core/address';
 import * as z from 'zod';
 import { readText } from './documents.ts';
-import { badFile, cidr, cidrIn, type Fields, goObject, readAs, respell, textAs } from './goJson.ts';
+import {
+  badFile,
+  cidr,
+  type Fields,
+  goObject,
+  normalizeKeys,
+  parseGoCidr,
+  parseWithSchema,
+  stringSchema,
+} from './goJson.ts';
 import type { NetworkFile } from './networkFile.ts';
 
 const plugin = goObject({
@@ -26,16 +35,16 @@ const plugin = goObject({
 const networks = z
   .preprocess(
     (text) => String(text).split(','),
-    z.array(textAs((text) => cidrIn(text)?.prefix, 'a CIDR')),
+    z.array(stringSchema((text) => parseGoCidr(text)?.prefix, 'a CIDR')),
   )
   .default([]);
 
-const environment = z.object({
+const envSchema = z.object({
   FLANNEL_NETWORK: networks,
   FLANNEL_IPV6_NETWORK: networks,
   FLANNEL_SUBNET: cidr.optional(),
   FLANNEL_IPV6_SUBNET: cidr.optional(),
-  FLANNEL_MTU: textAs(
+  FLANNEL_MTU: stringSchema(
     (text) => (/^\d+$/.test(text) ? Number(text) : undefined),
     'a number',
   ).optional(),
@@ -43,7 +52,7 @@ const environment = z.object({
 });
 
 /** A flannel network as the plugin that flannel delegates to sees it. */
-export interface Delegated {
+export interface DelegateConfig {
   readonly file: NetworkFile;
   /** The subnets that flannel divides among all nodes. Empty if flannel's subnet file is missing. */
   readonly clusterSubnets: readonly Prefix[];
@@ -54,9 +63,12 @@ export interface Delegated {
  * Builds the configuration that flannel passes to its delegate plugin. `nodeSubnets` supplies this node's subnets if
  * flannel's subnet file is missing. Code: `input`.
  */
-export function delegated(file: NetworkFile, nodeSubnets: readonly Prefix[]): Result<Delegated> {
+export function buildDelegateConfig(
+  file: NetworkFile,
+  nodeSubnets: readonly Prefix[],
+): Result<DelegateConfig> {
   const { path } = file;
-  const read = readAs(plugin, file.main, path, 'flannel');
+  const read = parseWithSchema(plugin, file.main, path, 'flannel');
   if (!read.ok) return read;
   const { subnetFile, delegate, capabilities, runtimeConfig } = read.value;
   if ('ipam' in delegate)
@@ -75,20 +87,23 @@ export function delegated(file: NetworkFile, nodeSubnets: readonly Prefix[]): Re
         ? `flannel's ${subnetFile} has no FLANNEL_SUBNET`
         : `flannel takes the subnet from ${subnetFile}, which does not exist: pass this host's subnet with --subnet`,
     );
-  const small = hasFile ? subnets.find((each) => sizeOf(each) < 4n) : undefined;
-  if (small !== undefined)
-    return badFile(subnetFile, `subnet ${formatPrefix(small)} is too small for host-local`);
+  const tooSmallSubnet = hasFile ? subnets.find((each) => sizeOf(each) < 4n) : undefined;
+  if (tooSmallSubnet !== undefined)
+    return badFile(
+      subnetFile,
+      `subnet ${formatPrefix(tooSmallSubnet)} is too small for host-local`,
+    );
   if (hasFile && (mtu === undefined || FLANNEL_IPMASQ === undefined))
     return badFile(path, `flannel's ${subnetFile} must have FLANNEL_MTU and FLANNEL_IPMASQ`);
   const clusterSubnets = [...env.value.FLANNEL_NETWORK, ...env.value.FLANNEL_IPV6_NETWORK];
-  const own = respell(file.ipam, ['routes', 'ranges']);
-  if (!own.ok) return badFile(path, `ipam ${own.error.message}`);
-  const routes = own.value['routes'] ?? [];
-  const toCluster = clusterSubnets.map((each) => ({ dst: formatPrefix(each) }));
+  const ipamFields = normalizeKeys(file.ipam, ['routes', 'ranges']);
+  if (!ipamFields.ok) return badFile(path, `ipam ${ipamFields.error.message}`);
+  const routes = ipamFields.value['routes'] ?? [];
+  const clusterRoutes = clusterSubnets.map((each) => ({ dst: formatPrefix(each) }));
   const ipam = {
-    ...own.value,
+    ...ipamFields.value,
     ranges: subnets.map((each) => [{ subnet: formatPrefix(each) }]),
-    routes: Array.isArray(routes) ? [...routes, ...toCluster] : routes,
+    routes: Array.isArray(routes) ? [...routes, ...clusterRoutes] : routes,
   };
   const type = delegate['type'] ?? 'bridge';
   const ipMasq = FLANNEL_IPMASQ === undefined ? undefined : FLANNEL_IPMASQ !== 'true';
@@ -105,9 +120,9 @@ export function delegated(file: NetworkFile, nodeSubnets: readonly Prefix[]): Re
   return ok({ file: { ...file, main, ipam }, clusterSubnets, notes });
 }
 
-function readEnvironment(path: string, exists: boolean): Result<z.output<typeof environment>> {
+function readEnvironment(path: string, exists: boolean): Result<z.output<typeof envSchema>> {
   const text = exists ? readText(path, 'configuration file') : ok('');
   if (!text.ok) return text;
   const pairs = text.value.split(/[\r\n]/).map((line) => line.trim().split(/=(.*)/, 2));
-  return readAs(environment, Object.fromEntries(pairs), path, '');
+  return parseWithSchema(envSchema, Object.fromEntries(pairs), path, '');
 }

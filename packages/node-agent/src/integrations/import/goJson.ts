@@ -29,7 +29,7 @@ export function isFields(value: unknown): value is Fields {
 }
 
 /** The value if it is a string, otherwise ''. */
-export function textOf(value: unknown): string {
+export function stringOrEmpty(value: unknown): string {
   return typeof value === 'string' ? value : '';
 }
 
@@ -37,7 +37,7 @@ export function textOf(value: unknown): string {
  * Gives each key that matches one of `names` the letter case of that name. Refuses two spellings of one key with
  * different values. Code: `input`.
  */
-export function respell(fields: Fields, names: readonly string[]): Result<Fields> {
+export function normalizeKeys(fields: Fields, names: readonly string[]): Result<Fields> {
   const found = new Map<string, unknown>();
   for (const [key, value] of Object.entries(fields)) {
     const name = names.find((each) => each.toLowerCase() === key.toLowerCase()) ?? key;
@@ -54,8 +54,8 @@ export function goObject<Shape extends z.ZodRawShape>(
 ): z.ZodType<z.output<z.ZodObject<Shape>>> {
   return z.preprocess((value, context) => {
     if (!isFields(value)) return value;
-    const set = Object.entries(value).filter(([, each]) => each !== null);
-    const fields = respell(Object.fromEntries(set), Object.keys(shape));
+    const nonNull = Object.entries(value).filter(([, each]) => each !== null);
+    const fields = normalizeKeys(Object.fromEntries(nonNull), Object.keys(shape));
     if (fields.ok) return fields.value;
     context.addIssue({ code: 'custom', message: fields.error.message });
     return z.NEVER;
@@ -63,7 +63,7 @@ export function goObject<Shape extends z.ZodRawShape>(
 }
 
 /** Checks a value, and names the key of each mistake. `at`: the key of the value itself, or ''. Code: `input`. */
-export function readAs<T>(
+export function parseWithSchema<T>(
   schema: z.ZodType<T>,
   value: unknown,
   path: string,
@@ -90,42 +90,48 @@ export function badFile(path: string, why: string): Result<never> {
 }
 
 /** An address as whereabouts and older Go read it: leading zeros are decimal, and `::ffff:a.b.c.d` is IPv4. */
-export function addressIn(text: string): Address | undefined {
+export function parseGoAddress(text: string): Address | undefined {
   const plain = text.replace(/^::ffff:(?=\d+\.)/i, '');
   const parsed = parseAddress(plain.includes(':') ? plain : plain.replaceAll(/\b0+(?=\d)/g, ''));
   return parsed.ok ? parsed.value : undefined;
 }
 
-/** `ADDRESS/LENGTH`, read like `addressIn`. */
-export function cidrIn(text: string): HostPrefix | undefined {
+/** `ADDRESS/LENGTH`, read like `parseGoAddress`. */
+export function parseGoCidr(text: string): HostPrefix | undefined {
   const [, head = '', length] = /^([^/]+)\/(\d+)$/.exec(text) ?? [];
-  const address = addressIn(head);
+  const address = parseGoAddress(head);
   if (address === undefined || Number(length) > bitsOf(address.family)) return undefined;
   return { address, prefix: enclosingPrefix(address, Number(length)) };
 }
 
-/** Returns a schema for a string that `read` can parse. Its error message says "must be", followed by `what`. */
-export function textAs<T>(read: (text: string) => T | undefined, what: string): z.ZodType<T> {
+/** Returns a schema for a string that `read` can parse. Its error message says "must be", followed by `expected`. */
+export function stringSchema<T>(
+  read: (text: string) => T | undefined,
+  expected: string,
+): z.ZodType<T> {
   return z.string().transform((text, context) => {
     const value = read(text);
     if (value !== undefined) return value;
-    context.addIssue({ code: 'custom', message: `must be ${what}, not ${JSON.stringify(text)}` });
+    context.addIssue({
+      code: 'custom',
+      message: `must be ${expected}, not ${JSON.stringify(text)}`,
+    });
     return z.NEVER;
   });
 }
 
 /** Makes a schema optional, and treats an empty string as an absent value. */
-export function unlessEmpty<T>(schema: z.ZodType<T>): z.ZodOptional<z.ZodType<T | undefined>> {
+export function emptyAsAbsent<T>(schema: z.ZodType<T>): z.ZodOptional<z.ZodType<T | undefined>> {
   return z.preprocess((value) => (value === '' ? undefined : value), schema.optional()).optional();
 }
 
 /** An address that may be missing. */
-export const optionalAddress: z.ZodOptional<z.ZodType<Address | undefined>> = unlessEmpty(
-  textAs(addressIn, 'an IP address'),
+export const optionalAddress: z.ZodOptional<z.ZodType<Address | undefined>> = emptyAsAbsent(
+  stringSchema(parseGoAddress, 'an IP address'),
 );
 
 /** An address with a prefix length. */
-export const cidr: z.ZodType<HostPrefix> = textAs(cidrIn, 'a CIDR such as 192.0.2.0/24');
+export const cidr: z.ZodType<HostPrefix> = stringSchema(parseGoCidr, 'a CIDR such as 192.0.2.0/24');
 
 /** `routes` of the CNI specification, in the spelling that hedgerow-ipam reads. */
 export const routeList: z.ZodType<readonly Fields[]> = z.array(

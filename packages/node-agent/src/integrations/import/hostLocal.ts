@@ -20,19 +20,19 @@ import { fileErrorText } from '../../support/fileErrorText.ts';
 import { readInputText } from '../../support/inputFile.ts';
 import { readText } from './documents.ts';
 import {
-  addressIn,
   badFile,
-  cidrIn,
   type Fields,
   goObject,
   isFields,
   optionalAddress,
-  readAs,
+  parseGoAddress,
+  parseGoCidr,
+  parseWithSchema,
   routeList,
-  textOf,
+  stringOrEmpty,
 } from './goJson.ts';
 import type { NetworkFile } from './networkFile.ts';
-import { type Leases, type Range, type Settings, shifted } from './ranges.ts';
+import { type Leases, offsetAddress, type Range, type Settings } from './ranges.ts';
 import type { Foreign } from './types.ts';
 
 const defaultDataDir = '/var/lib/cni/networks';
@@ -48,7 +48,7 @@ const rangeSets = z
   .array(z.array(goObject(rangeShape)).min(1, 'is an empty set of ranges'))
   .default([]);
 
-const section = goObject({
+const ipamSchema = goObject({
   ...rangeShape,
   type: z.string(),
   name: z.string().optional(),
@@ -59,32 +59,32 @@ const section = goObject({
   dns: z.unknown().optional(),
 });
 
-type Written = z.output<typeof rangeSets>[number][number];
+type RawRange = z.output<typeof rangeSets>[number][number];
 type Source = Pick<NetworkFile, 'path' | 'ipam' | 'main'>;
 
 /** The lease directory of a network. */
 export function hostLocalFolder({ name, ipam }: Pick<NetworkFile, 'name' | 'ipam'>): string {
-  const named = Object.entries(ipam).find(
+  const dataDirEntry = Object.entries(ipam).find(
     ([key, value]) => key.toLowerCase() === 'datadir' && value,
   );
-  return join(textOf(named?.[1]) || defaultDataDir, name);
+  return join(stringOrEmpty(dataDirEntry?.[1]) || defaultDataDir, name);
 }
 
 /** The content of a host-local lease file: the container id and the interface. Before 0.8 it had only the id. */
-export function ownerFile({ container, interface: ifname }: Foreign): string {
+export function leaseFileText({ container, interface: ifname }: Foreign): string {
   return `${container}\r\n${ifname}`;
 }
 
 /** Every lease in the directory, also those outside today's ranges. Code: `input`. */
 export function readHostLocal(file: Pick<NetworkFile, 'name' | 'ipam'>): Result<Leases> {
-  const where = hostLocalFolder(file);
-  const names = readIfExists(where, () => readdirSync(where));
+  const directory = hostLocalFolder(file);
+  const names = readIfExists(directory, () => readdirSync(directory));
   if (!names.ok) return names;
-  const held: Foreign[] = [];
+  const leases: Foreign[] = [];
   const notes: string[] = [];
   for (const name of names.value ?? []) {
-    const path = join(where, name);
-    const address = addressIn(name);
+    const path = join(directory, name);
+    const address = parseGoAddress(name);
     if (address === undefined) {
       if (!/^(lock|last_reserved_ip(\.\d+)?)$/.test(name))
         notes.push(`${path} is not a lease and is skipped`);
@@ -95,14 +95,14 @@ export function readHostLocal(file: Pick<NetworkFile, 'name' | 'ipam'>): Result<
     if (!text.ok) return text;
     if (text.value === undefined) continue;
     const [container = '', ifname = 'eth0'] = text.value.trim().split(/\s+/);
-    held.push({
+    leases.push({
       address: formatAddress(address),
       network: file.name,
       container,
       interface: ifname,
     });
   }
-  return ok({ held, isFound: names.value !== undefined, where, notes });
+  return ok({ entries: leases, isFound: names.value !== undefined, path: directory, notes });
 }
 
 function readIfExists<T>(path: string, read: () => T): Result<T | undefined> {
@@ -119,29 +119,29 @@ function readIfExists<T>(path: string, read: () => T): Result<T | undefined> {
  */
 export function hostLocalSettings(file: Source, nodeSubnets: readonly Prefix[]): Result<Settings> {
   const { path } = file;
-  const read = readAs(section, file.ipam, path, 'ipam');
+  const read = parseWithSchema(ipamSchema, file.ipam, path, 'ipam');
   if (!read.ok) return read;
-  const { subnet, ranges, routes, resolvConf, dns: unread } = read.value;
-  const passed = runtimeRanges(file, nodeSubnets);
-  if (!passed.ok) return passed;
-  const written = [...passed.value, ...(subnet === undefined ? [] : [[read.value]]), ...ranges];
-  if (written.length === 0)
+  const { subnet, ranges, routes, resolvConf, dns: ignoredDns } = read.value;
+  const runtimeSets = runtimeRanges(file, nodeSubnets);
+  if (!runtimeSets.ok) return runtimeSets;
+  const raw = [...runtimeSets.value, ...(subnet === undefined ? [] : [[read.value]]), ...ranges];
+  if (raw.length === 0)
     return badFile(
       path,
       'ipam has no "subnet" or "ranges": if the runtime supplies them (capability ipRanges), pass this host\'s subnet with --subnet',
     );
-  const sets = setsOf(path, written, nodeSubnets);
+  const sets = parseRangeSets(path, raw, nodeSubnets);
   if (!sets.ok) return sets;
   const dns = resolvConf ? readResolvConf(path, resolvConf) : ok({});
   if (!dns.ok) return dns;
-  const loose = (['rangeStart', 'rangeEnd', 'gateway'] as const).filter(
+  const ignoredKeys = (['rangeStart', 'rangeEnd', 'gateway'] as const).filter(
     (key) => subnet === undefined && read.value[key],
   );
   const notes = [
-    ...loose.map(
+    ...ignoredKeys.map(
       (key) => `ipam.${key} is not carried over: host-local ignores it without ipam.subnet`,
     ),
-    ...(unread === undefined ? [] : ['ipam.dns is not carried over: host-local ignores it']),
+    ...(ignoredDns === undefined ? [] : ['ipam.dns is not carried over: host-local ignores it']),
     ...(resolvConf
       ? [`ipam.dns is a copy of ${resolvConf}: later changes of that file have no effect`]
       : []),
@@ -153,21 +153,21 @@ export function hostLocalSettings(file: Source, nodeSubnets: readonly Prefix[]):
 function runtimeRanges(
   { path, main }: Source,
   nodeSubnets: readonly Prefix[],
-): Result<readonly (readonly Written[])[]> {
+): Result<readonly (readonly RawRange[])[]> {
   const { capabilities, runtimeConfig } = main;
   if (isFields(capabilities) && capabilities['ipRanges'] === true && nodeSubnets.length > 0)
     return ok(nodeSubnets.map((prefix) => [{ subnet: formatPrefix(prefix) }]));
-  const inline = isFields(runtimeConfig) ? runtimeConfig['ipRanges'] : undefined;
-  return readAs(rangeSets, inline ?? undefined, path, 'runtimeConfig.ipRanges');
+  const inlineRanges = isFields(runtimeConfig) ? runtimeConfig['ipRanges'] : undefined;
+  return parseWithSchema(rangeSets, inlineRanges ?? undefined, path, 'runtimeConfig.ipRanges');
 }
 
-function setsOf(
+function parseRangeSets(
   path: string,
-  written: readonly (readonly Written[])[],
+  raw: readonly (readonly RawRange[])[],
   nodeSubnets: readonly Prefix[],
 ): Result<Settings['sets']> {
   const sets: Range[][] = [];
-  for (const each of written) {
+  for (const each of raw) {
     const set: Range[] = [];
     sets.push(set);
     for (const one of each) {
@@ -180,11 +180,11 @@ function setsOf(
           path,
           `the range ${text} shares a set with the other address family, which host-local rejects`,
         );
-      const meets = (other: Range): boolean =>
+      const overlapsRange = (other: Range): boolean =>
         other.subnet.family === subnet.family &&
         other.first.value <= last.value &&
         first.value <= other.last.value;
-      if (sets.flat().some(meets))
+      if (sets.flat().some(overlapsRange))
         return badFile(path, `the range ${text} overlaps another, which host-local rejects`);
       set.push(range.value);
     }
@@ -192,25 +192,25 @@ function setsOf(
   return ok(sets);
 }
 
-function rangeOf(written: Written, nodeSubnets: readonly Prefix[]): Result<Range> {
-  const found = subnetOf(written.subnet ?? '', nodeSubnets);
+function rangeOf(raw: RawRange, nodeSubnets: readonly Prefix[]): Result<Range> {
+  const found = subnetOf(raw.subnet ?? '', nodeSubnets);
   if (!found.ok) return found;
   const subnet = found.value;
   const text = formatPrefix(subnet);
   if (sizeOf(subnet) < 4n) return refuse('input', `subnet ${text} is too small for host-local`);
-  const first = written.rangeStart ?? shifted(subnet, 1n);
-  const last = written.rangeEnd ?? shifted(lastAddress(subnet), subnet.family === 4 ? -1n : 0n);
-  const outside = (key: string, address: Address): Result<never> =>
+  const first = raw.rangeStart ?? offsetAddress(subnet, 1n);
+  const last = raw.rangeEnd ?? offsetAddress(lastAddress(subnet), subnet.family === 4 ? -1n : 0n);
+  const refuseOutside = (key: string, address: Address): Result<never> =>
     refuse('input', `${key} ${formatAddress(address)} is not in subnet ${text}`);
-  if (!contains(subnet, first)) return outside('rangeStart', first);
-  if (!contains(subnet, last)) return outside('rangeEnd', last);
+  if (!contains(subnet, first)) return refuseOutside('rangeStart', first);
+  if (!contains(subnet, last)) return refuseOutside('rangeEnd', last);
   if (last.value < first.value)
     return refuse(
       'input',
       `rangeEnd ${formatAddress(last)} is before rangeStart ${formatAddress(first)}`,
     );
-  const gateway = written.gateway ?? shifted(subnet, 1n);
-  if (gateway.family !== subnet.family) return outside('gateway', gateway);
+  const gateway = raw.gateway ?? offsetAddress(subnet, 1n);
+  if (gateway.family !== subnet.family) return refuseOutside('gateway', gateway);
   return ok({ subnet, first, last, gateway, excluded: [single(gateway)] });
 }
 
@@ -222,15 +222,15 @@ function subnetOf(text: string, nodeSubnets: readonly Prefix[]): Result<Prefix> 
   if (/^usePodCidr(IPv6)?$/i.test(text)) {
     const family = /6$/.test(text) ? 6 : 4;
     const own = nodeSubnets.find((prefix) => prefix.family === family);
-    const how = "`kubectl get node NAME -o jsonpath='{.spec.podCIDRs}'` prints it";
+    const hint = "`kubectl get node NAME -o jsonpath='{.spec.podCIDRs}'` prints it";
     return own
       ? ok(own)
       : refuse(
           'input',
-          `the subnet is ${text}: pass this host's IPv${family} subnet with --subnet (${how})`,
+          `the subnet is ${text}: pass this host's IPv${family} subnet with --subnet (${hint})`,
         );
   }
-  const read = cidrIn(text);
+  const read = parseGoCidr(text);
   if (read === undefined)
     return refuse(
       'input',
@@ -248,13 +248,13 @@ function readResolvConf(conf: string, path: string): Result<Fields> {
   const text = readText(path, 'configuration file');
   if (!text.ok) return refuse('input', `${conf}: ipam.resolvConf: ${text.error.message}`);
   const lines = text.value.split(/[\r\n]/).map((line) => line.trim().split(/\s+/));
-  const of = (key: string): string[][] =>
+  const valuesFor = (key: string): string[][] =>
     lines.filter((words) => words[0] === key && words.length > 1).map((words) => words.slice(1));
   const dns = {
-    nameservers: of('nameserver').map(([server]) => server),
-    domain: of('domain').at(-1)?.[0] ?? '',
-    search: of('search').flat(),
-    options: of('options').flat(),
+    nameservers: valuesFor('nameserver').map(([server]) => server),
+    domain: valuesFor('domain').at(-1)?.[0] ?? '',
+    search: valuesFor('search').flat(),
+    options: valuesFor('options').flat(),
   };
   return ok(Object.fromEntries(Object.entries(dns).filter(([, value]) => value.length > 0)));
 }

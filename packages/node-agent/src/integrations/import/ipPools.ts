@@ -10,15 +10,15 @@ import {
 } from '@hedgerow/core/address';
 import * as z from 'zod';
 import { readDocuments } from './documents.ts';
-import { badFile, cidr, goObject, isFields, readAs } from './goJson.ts';
-import { type Leases, shifted } from './ranges.ts';
+import { badFile, cidr, goObject, isFields, parseWithSchema } from './goJson.ts';
+import { type Leases, offsetAddress } from './ranges.ts';
 import type { Foreign } from './types.ts';
 import type { PoolNaming } from './whereabouts.ts';
 
 const dumpCommand = 'kubectl get ippools.whereabouts.cni.cncf.io -A -o json';
 
 /** Other objects of whereabouts, which repeat what the IPPools say. */
-const companions: readonly unknown[] = ['OverlappingRangeIPReservation', 'NodeSlicePool'];
+const redundantKinds: readonly unknown[] = ['OverlappingRangeIPReservation', 'NodeSlicePool'];
 
 const allocation = goObject({
   id: z.string().default(''),
@@ -34,58 +34,58 @@ const ipPool = z.object({
 type IpPool = z.output<typeof ipPool>;
 
 /** The network whose allocations are wanted. */
-interface Wanted {
+interface TargetNetwork {
   readonly network: string;
   readonly subnets: readonly Prefix[];
   readonly naming: PoolNaming;
 }
 
 /** Reads a dump of any number of networks, and keeps the allocations in the subnets of one. Code: `input`. */
-export function readIpPools(path: string, wanted: Wanted): Result<Leases> {
-  const all = poolsIn(path);
+export function readIpPools(path: string, target: TargetNetwork): Result<Leases> {
+  const all = readPoolDump(path);
   if (!all.ok) return all;
-  const { subnets, naming } = wanted;
-  const near = all.value.filter(({ spec }) =>
+  const { subnets, naming } = target;
+  const overlapping = all.value.filter(({ spec }) =>
     subnets.some((each) => overlaps(each, spec.range.prefix)),
   );
-  const pools = near.filter((pool) => isOfNetwork(pool, naming));
+  const pools = overlapping.filter((pool) => mayBelongToNetwork(pool, naming));
   const isPoolOf = (subnet: Prefix, { spec }: IpPool): boolean =>
     covers(subnet, spec.range.prefix) && (naming.isSliced || covers(spec.range.prefix, subnet));
   const own = pools.filter((pool) => subnets.some((subnet) => isPoolOf(subnet, pool)));
   const nameOf = ({ metadata, spec }: IpPool): string =>
     metadata?.name ?? formatPrefix(spec.range.prefix);
-  const [held, ofOthers]: [Foreign[], Foreign[]] = [[], []];
-  for (const pool of near) {
-    const found = allocationsIn(path, pool, wanted);
+  const [leases, otherLeases]: [Foreign[], Foreign[]] = [[], []];
+  for (const pool of overlapping) {
+    const found = allocationsIn(path, pool, target);
     if (!found.ok) return found;
     for (const each of found.value) {
-      if (pools.includes(pool)) held.push(each);
-      if (!own.includes(pool)) ofOthers.push({ ...each, network: nameOf(pool) });
+      if (pools.includes(pool)) leases.push(each);
+      if (!own.includes(pool)) otherLeases.push({ ...each, network: nameOf(pool) });
     }
   }
   const isFound = subnets.every((subnet) => pools.some((pool) => isPoolOf(subnet, pool)));
-  const notes = near
+  const notes = overlapping
     .filter((pool) => !pools.includes(pool))
     .map(
       ({ metadata }) =>
         `IPPool ${metadata?.name} overlaps this network but has another network_name, and is skipped`,
     );
-  return ok({ held, ofOthers, ipPools: own.map(nameOf), isFound, where: path, notes });
+  return ok({ entries: leases, otherLeases, ipPools: own.map(nameOf), isFound, path, notes });
 }
 
-function poolsIn(path: string): Result<readonly IpPool[]> {
+function readPoolDump(path: string): Result<readonly IpPool[]> {
   const read = readDocuments(path, 'IPPool dump');
   if (!read.ok) return read;
   const pools: IpPool[] = [];
   for (const [at, { fields }] of read.value.items.entries()) {
     const { kind = 'IPPool', spec } = fields;
-    if (companions.includes(kind)) continue;
+    if (redundantKinds.includes(kind)) continue;
     if (kind !== 'IPPool' || !isFields(spec) || 'cidr' in spec)
       return badFile(
         path,
         `object ${at + 1} is not an IPPool of whereabouts: save the output of \`${dumpCommand}\``,
       );
-    const pool = readAs(ipPool, fields, `${path}, IPPool ${at + 1}`, '');
+    const pool = parseWithSchema(ipPool, fields, `${path}, IPPool ${at + 1}`, '');
     if (!pool.ok) return pool;
     pools.push(pool.value);
   }
@@ -96,7 +96,10 @@ function poolsIn(path: string): Result<readonly IpPool[]> {
  * True if the IPPool may belong to this network. whereabouts names an IPPool `[NETWORK-][NODE-]RANGE`. A name of any
  * other form also gives true, so that the IPPool's addresses stay protected.
  */
-function isOfNetwork({ metadata, spec }: IpPool, { network, isSliced }: PoolNaming): boolean {
+function mayBelongToNetwork(
+  { metadata, spec }: IpPool,
+  { network, isSliced }: PoolNaming,
+): boolean {
   const { address, prefix } = spec.range;
   const range = `${formatAddress(address).replaceAll(':', '-')}-${prefix.length}`;
   const name = metadata?.name ?? '';
@@ -109,11 +112,13 @@ function isOfNetwork({ metadata, spec }: IpPool, { network, isSliced }: PoolNami
 function allocationsIn(
   path: string,
   { spec }: IpPool,
-  { network, subnets }: Wanted,
+  { network, subnets }: TargetNetwork,
 ): Result<readonly Foreign[]> {
-  const held: Foreign[] = [];
+  const leases: Foreign[] = [];
   for (const [offset, { id, podref, ifname }] of Object.entries(spec.allocations)) {
-    const address = /^\d+$/.test(offset) ? shifted(spec.range.address, BigInt(offset)) : undefined;
+    const address = /^\d+$/.test(offset)
+      ? offsetAddress(spec.range.address, BigInt(offset))
+      : undefined;
     if (address === undefined || !contains(spec.range.prefix, address))
       return badFile(
         path,
@@ -121,7 +126,7 @@ function allocationsIn(
       );
     if (!subnets.some((subnet) => contains(subnet, address))) continue;
     // Default to net1, Multus' first additional interface, because whereabouts before 0.7 records no interface.
-    held.push({
+    leases.push({
       address: formatAddress(address),
       network,
       container: id,
@@ -129,5 +134,5 @@ function allocationsIn(
       name: podref,
     });
   }
-  return ok(held);
+  return ok(leases);
 }

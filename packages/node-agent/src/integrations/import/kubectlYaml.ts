@@ -15,38 +15,39 @@ export interface Yaml {
 }
 
 /** The most characters to scan while correcting indentation. Each corrected line costs one pass over its document. */
-const maxWork = 20_000_000;
+const maxScannedChars = 20_000_000;
 
 /** Parses YAML as leniently as kubectl does. Throws at a syntax error, with its line in the message. */
 export function parseYaml(source: string): Yaml {
-  const plain = parsed(source.replaceAll(/\r\n?/g, '\n'));
+  const plain = parseStrict(source.replaceAll(/\r\n?/g, '\n'));
   if (errorOf(plain) === undefined) return plain;
   const parts = plain.text.split(/^(?=---)/m);
-  const repaired = parsed(parts.map(indented).join(''));
+  const repaired = parseStrict(parts.map(fixIndentation).join(''));
   const error = errorOf(repaired);
   if (error !== undefined) throw error;
   return repaired;
 }
 
-function parsed(text: string): Yaml {
+function parseStrict(text: string): Yaml {
   // Skip the check for repeated keys: it takes quadratic time, and an IPPool has a key for each address.
   return { text, documents: parseAllDocuments(text, { uniqueKeys: false, merge: true }) };
 }
 
 function errorOf({ documents }: Yaml): Error | undefined {
   // Ignore the error for a comment directly after a closing quote, because kubectl accepts that.
-  const counts = ({ message }: Error): boolean => !message.startsWith('Comments must be separated');
-  return documents.flatMap(({ errors }) => errors).find(counts);
+  const isFatal = ({ message }: Error): boolean =>
+    !message.startsWith('Comments must be separated');
+  return documents.flatMap(({ errors }) => errors).find(isFatal);
 }
 
 /** Indents the lines that continue a quoted scalar or a flow collection. Indentation has no meaning there. */
-function indented(document: string): string {
+function fixIndentation(document: string): string {
   let text = document;
-  for (let [work, last] = [0, -1]; work < maxWork; work += text.length) {
-    const cut = firstCut(text);
-    if (cut === undefined || cut.line <= last) break;
-    last = cut.line;
-    text = `${text.slice(0, cut.line)}${' '.repeat(cut.column + 1)}${text.slice(cut.line)}`;
+  for (let [work, last] = [0, -1]; work < maxScannedChars; work += text.length) {
+    const earlyEnd = firstEarlyEnd(text);
+    if (earlyEnd === undefined || earlyEnd.line <= last) break;
+    last = earlyEnd.line;
+    text = `${text.slice(0, earlyEnd.line)}${' '.repeat(earlyEnd.column + 1)}${text.slice(earlyEnd.line)}`;
   }
   return text;
 }
@@ -55,16 +56,17 @@ function indented(document: string): string {
  * Finds the first line at which the YAML lexer ends a quoted scalar or flow collection too early. Returns the line's
  * offset, and the column at which the scalar or collection began.
  */
-function firstCut(text: string): { line: number; column: number } | undefined {
+function firstEarlyEnd(text: string): { line: number; column: number } | undefined {
   const lineOf = (at: number): number => text.lastIndexOf('\n', at) + 1;
-  let [at, opened, isPlain] = [0, 0, false];
+  let [at, openColumn, isPlain] = [0, 0, false];
   for (const token of new Lexer().lex(text)) {
     const type: string | null = isPlain ? 'plain' : CST.tokenType(token);
     isPlain = type === 'scalar';
-    if (type === 'flow-error-end') return { line: lineOf(at - 1), column: opened };
+    if (type === 'flow-error-end') return { line: lineOf(at - 1), column: openColumn };
     if (type === 'doc-mode' || type === 'scalar') continue;
     const column = at - lineOf(at - 1);
-    if (type === 'flow-map-start' || type === 'flow-seq-start') opened = Math.max(opened, column);
+    if (type === 'flow-map-start' || type === 'flow-seq-start')
+      openColumn = Math.max(openColumn, column);
     at += token.length;
     if (type?.endsWith('quoted-scalar') && !isClosed(token))
       return text[at] === '\n' ? { line: at + 1, column } : undefined;
@@ -78,20 +80,20 @@ function isClosed(quoted: string): boolean {
 }
 
 /**
- * Returns the YAML text with the scalar at `keys` replaced by `by`, or undefined if there is no scalar. The new scalar
+ * Returns the YAML text with the scalar at `keys` replaced by `replacement`, or undefined if there is no scalar. The new scalar
  * is quoted, so a YAML parser reads its line breaks as spaces.
  */
 export function withScalar(
   { text }: Yaml,
   document: Document,
   keys: KeyPath,
-  by: string,
+  replacement: string,
 ): string | undefined {
   const node = document.getIn(keys, true);
   if (!isScalar(node) || !node.range) return undefined;
   const [start, end] = node.range;
   const line = text.slice(text.lastIndexOf('\n', start) + 1, start);
   const indent = `\n${' '.repeat(line.search(/[^ -]|$/) + 2)}`;
-  const quoted = `'${by.trim().replaceAll("'", "''").replaceAll('\n', indent)}'`;
+  const quoted = `'${replacement.trim().replaceAll("'", "''").replaceAll('\n', indent)}'`;
   return text.slice(0, start) + quoted + text.slice(text[end - 1] === '\n' ? end - 1 : end);
 }

@@ -12,15 +12,15 @@ import {
   type Sandbox,
   scanAddresses,
 } from '../../host/leaks/index.ts';
-import { entryFor, type RuntimeCache, readRuntimeCache } from './runtimeCache.ts';
+import { findCacheEntry, type RuntimeCache, readRuntimeCache } from './runtimeCache.ts';
 import type { Foreign, Step } from './types.ts';
 
 /** A snapshot of this machine's containers and their addresses. */
 export interface Machine {
   /** Maps each address on a container's interface to the path of its network namespace, or to '' without a path. */
-  readonly here: ReadonlyMap<string, string>;
+  readonly netnsByAddress: ReadonlyMap<string, string>;
   /** For each address, the namespaces that have it. Each is named by its path, or as `process PID`. */
-  readonly places: ReadonlyMap<string, readonly string[]>;
+  readonly allNetnsByAddress: ReadonlyMap<string, readonly string[]>;
   readonly sandboxes: readonly Sandbox[];
   readonly cache: RuntimeCache;
 }
@@ -29,7 +29,7 @@ export interface Machine {
  * Returns the sandboxes that may use a lease. The list is empty if the lease's container has ended, or runs on another
  * machine.
  */
-export type Locate = (
+export type SandboxLocator = (
   lease: Foreign,
 ) => Required<Pick<Step, 'sandboxes'>> & Pick<Step, 'isUncertain'>;
 
@@ -37,14 +37,14 @@ export type Locate = (
 export async function inspectMachine(): Promise<Result<Machine>> {
   const { addresses, unseen } = await scanAddresses();
   if (unseen !== undefined) return refuse('blind', `Cannot inspect all containers: ${unseen}.`);
-  const places = Array.from(
+  const namespaceLists = Array.from(
     Map.groupBy(addresses, ({ text }) => text),
     ([text, all]) =>
       [text, [...new Set(all.map((each) => each.path ?? `process ${each.process}`))]] as const,
   );
   return ok({
-    here: new Map(addresses.map(({ text, path = '' }) => [text, path])),
-    places: new Map(places),
+    netnsByAddress: new Map(addresses.map(({ text, path = '' }) => [text, path])),
+    allNetnsByAddress: new Map(namespaceLists),
     sandboxes: await mountedSandboxes(),
     cache: readRuntimeCache(),
   });
@@ -54,35 +54,39 @@ export async function inspectMachine(): Promise<Result<Machine>> {
  * Returns a function that finds the sandboxes that may use a lease. A sandbox belongs to the container that the
  * runtime's cache names, or whose address it has. A sandbox of no known container may use any lease.
  */
-export function locator(
-  { here, sandboxes, cache }: Machine,
+export function createSandboxLocator(
+  { netnsByAddress, sandboxes, cache }: Machine,
   leases: readonly Foreign[],
   allocator: Pick<Allocator, 'holder'>,
   namespaces: Pick<typeof machineNamespaces, 'inodeAt' | 'isAbsent'> = machineNamespaces,
-): Locate {
-  const known = new Map<string, Sandbox>();
+): SandboxLocator {
+  const sandboxByContainer = new Map<string, Sandbox>();
   const identified = new Set<string>();
   const identify = (container: string, path: string): void => {
     const inode = container && path && namespaces.inodeAt(path);
     if (!inode) return;
     identified.add(inode);
-    known.set(container, sandboxes.find((each) => each.inode === inode) ?? { path: '', inode });
+    sandboxByContainer.set(
+      container,
+      sandboxes.find((each) => each.inode === inode) ?? { path: '', inode },
+    );
   };
-  for (const { container, address } of leases) identify(container, here.get(address) ?? '');
-  for (const [address, path] of here) {
+  for (const { container, address } of leases)
+    identify(container, netnsByAddress.get(address) ?? '');
+  for (const [address, path] of netnsByAddress) {
     const holder = allocator.holder(address);
     if (holder.ok) identify(holder.value?.attachment.container ?? '', path);
   }
   for (const { container, netns } of cache.entries) identify(container, netns);
-  const others = sandboxes.filter(({ inode }) => !identified.has(inode));
+  const unidentified = sandboxes.filter(({ inode }) => !identified.has(inode));
   return (lease) => {
-    const own = known.get(lease.container);
+    const own = sandboxByContainer.get(lease.container);
     if (own !== undefined) return { sandboxes: [own] };
-    const path = entryFor(cache, lease)?.netns;
-    if (!path) return { sandboxes: others, isUncertain: true };
+    const path = findCacheEntry(cache, lease)?.netns;
+    if (!path) return { sandboxes: unidentified, isUncertain: true };
     // Keep the cached path even if this process sees no network namespace there, because a process with other mounts
     // may see one.
-    const named = { path, inode: namespaces.inodeAt(path) ?? '' };
-    return { sandboxes: namespaces.isAbsent(path) ? [] : [named], isUncertain: true };
+    const cachedSandbox = { path, inode: namespaces.inodeAt(path) ?? '' };
+    return { sandboxes: namespaces.isAbsent(path) ? [] : [cachedSandbox], isUncertain: true };
   };
 }

@@ -8,7 +8,7 @@ import { ok, type Result, refuse } from '@hedgerow/core';
 import { checkNetworkName } from '@hedgerow/core/claims';
 import { withoutServerFields } from './appliable.ts';
 import { type Item, jsonText, parseJson, readDocuments } from './documents.ts';
-import { badFile, type Fields, isFields, respell, textOf } from './goJson.ts';
+import { badFile, type Fields, isFields, normalizeKeys, stringOrEmpty } from './goJson.ts';
 
 /** A network whose IPAM plugin is to be replaced. */
 export interface NetworkFile {
@@ -52,7 +52,7 @@ const keys = [
  * NetworkAttachmentDefinitions. Codes: `input`, `other-ipam`.
  */
 function readNetworkFile(path: string, type: string, name?: string): Result<NetworkFile> {
-  const config = configIn(path, name);
+  const config = readConfig(path, name);
   return config.ok ? networkOf(path, config.value, type) : config;
 }
 
@@ -64,7 +64,7 @@ export interface ListedNetwork extends Pick<NetworkFile, 'label' | 'name' | 'isO
 }
 
 /** Every network of a file, whichever IPAM plugin it has. Code: `input`. */
-export function networksIn(path: string): Result<readonly ListedNetwork[]> {
+export function readNetworks(path: string): Result<readonly ListedNetwork[]> {
   const read = readDocuments(path, 'network file');
   if (!read.ok) return read;
   // Unpack `delegates`, where Multus keeps copies of other networks in its own file.
@@ -78,11 +78,13 @@ export function networksIn(path: string): Result<readonly ListedNetwork[]> {
     const { kind, spec } = item.fields;
     const isObject = kind === 'NetworkAttachmentDefinition';
     if (kind !== undefined && !isObject) return [];
-    const config = isObject ? textOf(isFields(spec) && spec['config']) : jsonText(item.fields);
+    const config = isObject
+      ? stringOrEmpty(isFields(spec) && spec['config'])
+      : jsonText(item.fields);
     const parsed = parseJson(path, config);
     const value = parsed.ok ? parsed.value : undefined;
     const names = isObject ? namesOf(item) : [];
-    const name = textOf(isFields(value) && value['name']) || (names[0] ?? '');
+    const name = stringOrEmpty(isFields(value) && value['name']) || (names[0] ?? '');
     const whole = { value, name: names[0], ...(isObject && { object: item }) };
     const label = names.at(-1) ?? name;
     return [{ label, name, isObject, config, read: (type) => networkOf(path, whole, type) }];
@@ -92,18 +94,21 @@ export function networksIn(path: string): Result<readonly ListedNetwork[]> {
 
 function networkOf(path: string, config: Config, type: string): Result<NetworkFile> {
   const { value, object } = config;
-  const top = respelled(path, value);
-  if (!top.ok) return top;
-  const { plugins, cniVersion } = top.value;
-  const found = mainIn(path, Array.isArray(plugins) ? plugins : [top.value], type);
+  const topLevel = normalizeConfig(path, value);
+  if (!topLevel.ok) return topLevel;
+  const { plugins, cniVersion } = topLevel.value;
+  const found = findMainPlugin(path, Array.isArray(plugins) ? plugins : [topLevel.value], type);
   if (!found.ok) return found;
-  const network = nameOf(path, textOf(top.value['name']), config);
+  const network = nameOf(path, stringOrEmpty(topLevel.value['name']), config);
   if (!network.ok) return network;
   const { at, main, ipam } = found.value;
-  const rewritten = (by: Fields, version: string): string => {
+  const rewritten = (newMain: Fields, version: string): string => {
     const changed = Array.isArray(plugins)
-      ? { ...top.value, plugins: plugins.map((each, index) => (index === at ? by : each)) }
-      : by;
+      ? {
+          ...topLevel.value,
+          plugins: plugins.map((each, index) => (index === at ? newMain : each)),
+        }
+      : newMain;
     const text = jsonText({ ...changed, cniVersion: version, name: network.value });
     return object === undefined ? text : withoutServerFields(object.withConfig(text));
   };
@@ -112,7 +117,7 @@ function networkOf(path: string, config: Config, type: string): Result<NetworkFi
     path,
     name: network.value,
     label: (object && namesOf(object).at(-1)) ?? network.value,
-    cniVersion: textOf(cniVersion),
+    cniVersion: stringOrEmpty(cniVersion),
     isObject,
     main,
     ipam,
@@ -120,19 +125,22 @@ function networkOf(path: string, config: Config, type: string): Result<NetworkFi
   });
 }
 
-function respelled(path: string, value: unknown): Result<Fields> {
+function normalizeConfig(path: string, value: unknown): Result<Fields> {
   if (!isFields(value))
     return badFile(path, 'a network and each of its plugins must be a JSON object');
-  const fields = respell(value, keys);
-  const whole = fields.ok ? respelledAlong(fields.value, ['args', 'cni', 'ips']) : fields;
+  const fields = normalizeKeys(value, keys);
+  const whole = fields.ok ? normalizeKeysAlong(fields.value, ['args', 'cni', 'ips']) : fields;
   return whole.ok ? whole : badFile(path, `it ${whole.error.message}`);
 }
 
-function respelledAlong(fields: Fields, [key = '', ...rest]: readonly string[]): Result<Fields> {
-  const outer = respell(fields, [key]);
+function normalizeKeysAlong(
+  fields: Fields,
+  [key = '', ...rest]: readonly string[],
+): Result<Fields> {
+  const outer = normalizeKeys(fields, [key]);
   const value = outer.ok ? outer.value[key] : undefined;
   if (!outer.ok || rest.length === 0 || !isFields(value)) return outer;
-  const inner = respelledAlong(value, rest);
+  const inner = normalizeKeysAlong(value, rest);
   return inner.ok ? ok({ ...outer.value, [key]: inner.value }) : inner;
 }
 
@@ -147,7 +155,7 @@ function nameOf(path: string, own: string, { name, object }: Config): Result<str
   return checked.ok ? checked : badFile(path, checked.error.message);
 }
 
-function configIn(path: string, name: string | undefined): Result<Config> {
+function readConfig(path: string, name: string | undefined): Result<Config> {
   const read = readDocuments(path, 'network file');
   if (!read.ok) return read;
   const { items, isJson } = read.value;
@@ -165,7 +173,7 @@ function configIn(path: string, name: string | undefined): Result<Config> {
     return badFile(path, `select one NetworkAttachmentDefinition with --network: it has ${all}`);
   }
   const { spec } = object.fields;
-  const text = textOf(isFields(spec) ? spec['config'] : '');
+  const text = stringOrEmpty(isFields(spec) ? spec['config'] : '');
   if (text.trim() === '')
     return badFile(
       path,
@@ -182,19 +190,23 @@ function namesOf({ fields: { metadata } }: Item): readonly string[] {
   return typeof namespace === 'string' ? [name, `${namespace}/${name}`] : [name];
 }
 
-type Main = Pick<NetworkFile, 'main' | 'ipam'> & { readonly at: number };
+type MainPlugin = Pick<NetworkFile, 'main' | 'ipam'> & { readonly at: number };
 
 /** Finds the network's only plugin that uses IPAM. Its `ipam.type` must be `type`. */
-function mainIn(path: string, plugins: readonly unknown[], type: string): Result<Main> {
-  const found: Main[] = [];
+function findMainPlugin(
+  path: string,
+  plugins: readonly unknown[],
+  type: string,
+): Result<MainPlugin> {
+  const found: MainPlugin[] = [];
   for (const [at, plugin] of plugins.entries()) {
-    const main = respelled(path, plugin);
+    const main = normalizeConfig(path, plugin);
     if (!main.ok) return main;
-    const ipam = respell(isFields(main.value['ipam']) ? main.value['ipam'] : {}, ['type']);
+    const ipam = normalizeKeys(isFields(main.value['ipam']) ? main.value['ipam'] : {}, ['type']);
     if (!ipam.ok) return badFile(path, `ipam ${ipam.error.message}`);
     // Default to host-local for flannel, which calls that plugin unless its file names another.
-    const implied = main.value['type'] === 'flannel' ? { type: 'host-local' } : {};
-    const whole: Fields = { ...implied, ...ipam.value };
+    const defaultIpam = main.value['type'] === 'flannel' ? { type: 'host-local' } : {};
+    const whole: Fields = { ...defaultIpam, ...ipam.value };
     if (whole['type']) found.push({ at, main: main.value, ipam: whole });
   }
   const [first] = found;
@@ -205,8 +217,8 @@ function mainIn(path: string, plugins: readonly unknown[], type: string): Result
       `${found.length} plugins have an "ipam", and import replaces exactly one: make each a network of its own`,
     );
   if (first.ipam['type'] === type) return ok(first);
-  const has = `The ipam of ${path} is ${JSON.stringify(first.ipam['type'])}, not ${type}`;
-  return refuse('other-ipam', `${has}. Nothing was changed.`);
+  const mismatchText = `The ipam of ${path} is ${JSON.stringify(first.ipam['type'])}, not ${type}`;
+  return refuse('other-ipam', `${mismatchText}. Nothing was changed.`);
 }
 
 /** False for a pipe, a device, or a name such as `/dev/stdin`: import can read these but not replace them. */
@@ -224,20 +236,20 @@ export function backupPath(path: string): string {
  * Reads the network's original file: the backup, if an import has already rewritten it. A later run needs it, because
  * containers may still have started with the old configuration. Codes: those of `readNetworkFile`.
  */
-export function readFormerFile(
+export function readOriginalFile(
   path: string,
   type: string,
   name?: string,
-): Result<{ readonly file: NetworkFile; readonly isDone: boolean }> {
-  const now = readNetworkFile(path, type, name);
-  if (now.ok) return ok({ file: now.value, isDone: false });
-  if (!existsSync(backupPath(path))) return now;
-  const ours = readNetworkFile(path, 'hedgerow-ipam', name);
-  if (!ours.ok) return now;
+): Result<{ readonly file: NetworkFile; readonly isConverted: boolean }> {
+  const current = readNetworkFile(path, type, name);
+  if (current.ok) return ok({ file: current.value, isConverted: false });
+  if (!existsSync(backupPath(path))) return current;
+  const converted = readNetworkFile(path, 'hedgerow-ipam', name);
+  if (!converted.ok) return current;
   const backup = readNetworkFile(
     backupPath(path),
     type,
-    name ?? (ours.value.isObject ? undefined : ours.value.name),
+    name ?? (converted.value.isObject ? undefined : converted.value.name),
   );
-  return backup.ok ? ok({ file: backup.value, isDone: true }) : backup;
+  return backup.ok ? ok({ file: backup.value, isConverted: true }) : backup;
 }

@@ -21,11 +21,11 @@ import { defaultRunDir } from '@hedgerow/core/claims';
 import type { Allocator, OpenPoolInfo } from '../../allocator/index.ts';
 import { single } from '../../support/addresses.ts';
 import type { ClusterState } from './fence.ts';
-import { addressIn, type Fields, isFields, textOf } from './goJson.ts';
+import { type Fields, isFields, parseGoAddress, stringOrEmpty } from './goJson.ts';
 import { isRewritable } from './networkFile.ts';
 import type { OldNetwork } from './oldNetwork.ts';
-import { fitOf, poolAdvice } from './poolFit.ts';
-import { type Range, shifted, spaceOf } from './ranges.ts';
+import { checkPoolFit, poolAdvice } from './poolFit.ts';
+import { allocatablePrefixes, offsetAddress, type Range } from './ranges.ts';
 
 /** The rewritten network. */
 export interface NewNetwork {
@@ -41,15 +41,15 @@ export interface NewNetwork {
 }
 
 /** A range of the old allocator, with the pool that contains it. */
-interface Placed extends Range {
+interface PooledRange extends Range {
   readonly pool: OpenPoolInfo;
 }
 
 /** The `cniVersion` for a file whose own is older than hedgerow-ipam supports. */
-const raisedVersion = '0.3.1';
+const upgradedCniVersion = '0.3.1';
 
 /** The keys that hedgerow-ipam accepts only inside the `ipam` section, and rejects next to it. */
-const onlyInside = [
+const ipamOnlyKeys = [
   'pools',
   'poolsByNamespace',
   'allowedPools',
@@ -78,46 +78,49 @@ export function newIpam(
   old: OldNetwork,
   cluster: Pick<ClusterState, 'pools' | 'members'>,
 ): Result<NewNetwork> {
-  const known = allocator.pools();
-  if (!known.ok) return known;
+  const openPools = allocator.pools();
+  if (!openPools.ok) return openPools;
   const sets = old.sets.map((set) =>
-    set.flatMap((range): Placed[] => {
-      const pool = known.value.find((each) => covers(prefixOf(each.prefix), range.subnet));
+    set.flatMap((range): PooledRange[] => {
+      const pool = openPools.value.find((each) => covers(prefixOf(each.prefix), range.subnet));
       return pool === undefined ? [] : [{ ...range, pool }];
     }),
   );
-  const widened = sets.flatMap((set) => (isWidened(old, set) ? set : []));
-  const exact = sets.flat().filter((range) => !widened.includes(range));
-  const narrowed = exact.filter((range) => isNarrowed(range, exact));
-  const exclude = mergePrefixes([...excludedBy(exact), ...widened.flatMap(reservedIn)]);
+  const widenedRanges = sets.flatMap((set) => (isWidened(old, set) ? set : []));
+  const exactRanges = sets.flat().filter((range) => !widenedRanges.includes(range));
+  const narrowedRanges = exactRanges.filter((range) => isNarrowed(range, exactRanges));
+  const exclude = mergePrefixes([
+    ...unallocatedParts(exactRanges),
+    ...widenedRanges.flatMap(reservedAddresses),
+  ]);
   const ipam = withoutEmpty({
     type: 'hedgerow-ipam',
     ...poolKeys(sets),
-    ...subnetKeys(exact, narrowed, widened.length > 0),
+    ...subnetKeys(exactRanges, narrowedRanges, widenedRanges.length > 0),
     routes: old.routes,
     dns: old.dns,
     staticAddresses: old.statics.map(staticEntry),
     exclude: exclude.map(formatPrefix),
     runDir: allocator.runDir === defaultRunDir ? undefined : allocator.runDir,
   });
-  const fits = sets.flatMap((set) => fitsOf(old, set, cluster));
+  const fits = sets.flatMap((set) => checkPoolFits(old, set, cluster));
   const file = rewrite(old, ipam);
   const gateways = [
-    ...exact.map(({ gateway }) => gateway && formatAddress(gateway)),
-    ...widened.map(({ pool }) => pool.gateway),
+    ...exactRanges.map(({ gateway }) => gateway && formatAddress(gateway)),
+    ...widenedRanges.map(({ pool }) => pool.gateway),
   ];
   const objections = [
-    ...poolObjections(old, known.value, cluster),
+    ...poolObjections(old, openPools.value, cluster),
     ...fits.flatMap((fit) => fit.objections),
-    ...setObjections(sets),
+    ...rangeSetObjections(sets),
     ...sets.flatMap((set) => fallbackObjections(old, set)),
     ...fileObjections(old),
   ];
   const notes = [
     ...old.notes,
     ...file.notes,
-    ...widened.map(widenedNote),
-    ...exact.flatMap((range) => lostIn(allocator, range)),
+    ...widenedRanges.map(widenedNote),
+    ...exactRanges.flatMap((range) => lostAddressNotes(allocator, range)),
     ...fits.flatMap((fit) => fit.notes),
   ];
   return ok({
@@ -143,20 +146,22 @@ function staticEntry({
  * Checks that the pools can replace a set of ranges, from which each container gets one address. A pool that can serve
  * no container is acceptable if another pool of the set can.
  */
-function fitsOf(
+function checkPoolFits(
   old: OldNetwork,
-  set: readonly Placed[],
+  set: readonly PooledRange[],
   { pools, members }: Pick<ClusterState, 'pools' | 'members'>,
-): readonly ReturnType<typeof fitOf>[] {
+): readonly ReturnType<typeof checkPoolFit>[] {
   const { capabilities, args, runtimeConfig } = old.file.main;
   const mayRequest = /"ips":(true|\[)/.test(JSON.stringify([capabilities, args, runtimeConfig]));
   const nodes = old.source === 'whereabouts' ? members : 1;
-  const fits = (hasFallback: boolean): readonly ReturnType<typeof fitOf>[] =>
+  const fits = (hasFallback: boolean): readonly ReturnType<typeof checkPoolFit>[] =>
     pools.flatMap((pool) => {
       const own = set.filter((range) => range.pool.name === pool.name);
       if (own.length === 0) return [];
-      const space = isWidened(old, set) ? [prefixOf(pool.prefix)] : own.flatMap(spaceOf);
-      const fit = fitOf(pool, { space, mayRequest, hasFallback, nodes });
+      const space = isWidened(old, set)
+        ? [prefixOf(pool.prefix)]
+        : own.flatMap(allocatablePrefixes);
+      const fit = checkPoolFit(pool, { space, mayRequest, hasFallback, nodes });
       return space.length === 0 ? [] : isWidened(old, set) ? { ...fit, notes: [] } : fit;
     });
   return fits(fits(false).some(({ objections }) => objections.length === 0));
@@ -171,7 +176,7 @@ function isNarrowed({ subnet }: Range, all: readonly Range[]): boolean {
   // Ignore an exclusion of only the subnet's last address, because whereabouts always skips it, even in IPv6.
   const last = single(lastAddress(subnet));
   const own = all.filter((range) => overlaps(range.subnet, subnet));
-  return excludedBy(own).some((part) => !covers(last, part));
+  return unallocatedParts(own).some((part) => !covers(last, part));
 }
 
 function withoutEmpty(fields: Fields): Fields {
@@ -187,7 +192,7 @@ function withoutEmpty(fields: Fields): Fields {
  */
 function isWidened(
   { source, file, routes }: OldNetwork,
-  [range, ...others]: readonly Placed[],
+  [range, ...others]: readonly PooledRange[],
 ): boolean {
   if (
     source !== 'host-local' ||
@@ -197,21 +202,21 @@ function isWidened(
   )
     return false;
   const { subnet, first, last, gateway, pool } = range;
-  const bottom = subnet.value + 1n;
-  const isPlain =
-    first.value === bottom &&
-    gateway?.value === bottom &&
+  const firstUsable = subnet.value + 1n;
+  const isDefaultRange =
+    first.value === firstUsable &&
+    gateway?.value === firstUsable &&
     last.value >= lastAddress(subnet).value - 1n;
   const hasGateway = pool.gateway !== undefined || pool.subnet === 'block';
   return (
-    isPlain &&
+    isDefaultRange &&
     hasGateway &&
     formatPrefix(subnet) !== pool.prefix &&
     !routes.some((route) => 'gw' in route)
   );
 }
 
-function widenedNote({ subnet, pool }: Placed): string {
+function widenedNote({ subnet, pool }: PooledRange): string {
   return `new containers get addresses and the gateway of the whole pool ${pool.name} (${pool.prefix}), not only of ${formatPrefix(subnet)}: routes between hosts must follow Hedgerow's blocks`;
 }
 
@@ -219,7 +224,7 @@ function widenedNote({ subnet, pool }: Placed): string {
  * Builds `ipam.pools` and `ipam.fallbackPools`. Each group of ranges in `sets` supplies one address: its first pool
  * goes into `pools`, and its other pools become the fallbacks.
  */
-function poolKeys(sets: readonly (readonly Placed[])[]): Fields {
+function poolKeys(sets: readonly (readonly PooledRange[])[]): Fields {
   const names = sets.map((set) => [...new Set(set.map(({ pool }) => pool.name))]);
   const chains = names.filter((each) => each.length > 1).map(([first, ...rest]) => [first, rest]);
   return {
@@ -233,22 +238,22 @@ function poolKeys(sets: readonly (readonly Placed[])[]): Fields {
  * `subnets`.
  */
 function subnetKeys(
-  ranges: readonly Placed[],
-  narrowed: readonly Placed[],
+  ranges: readonly PooledRange[],
+  narrowedRanges: readonly PooledRange[],
   hasWidened: boolean,
 ): Fields {
   const gatewayOf = ({ gateway }: Range): string | undefined => gateway && formatAddress(gateway);
-  const isPool = (range: Placed): boolean =>
+  const matchesPool = (range: PooledRange): boolean =>
     range.pool.subnet === 'pool' &&
     range.pool.prefix === formatPrefix(range.subnet) &&
-    !narrowed.includes(range);
+    !narrowedRanges.includes(range);
   const differing = ranges.filter(
-    (range) => !isPool(range) || gatewayOf(range) !== range.pool.gateway,
+    (range) => !matchesPool(range) || gatewayOf(range) !== range.pool.gateway,
   );
   const [first] = differing;
   if (first === undefined) return {};
   const gateway = gatewayOf(first);
-  if (!hasWidened && ranges.every((range) => isPool(range) && gatewayOf(range) === gateway))
+  if (!hasWidened && ranges.every((range) => matchesPool(range) && gatewayOf(range) === gateway))
     return { gateway: gateway ?? 'none' };
   const bySubnet = new Map(
     differing.map((range) => [formatPrefix(range.subnet), gatewayOf(range)]),
@@ -257,29 +262,35 @@ function subnetKeys(
 }
 
 /** Returns the reserved addresses of a subnet, which hedgerow-ipam never allocates. */
-function reservedIn({ subnet, gateway }: Range): readonly Prefix[] {
+function reservedAddresses({ subnet, gateway }: Range): readonly Prefix[] {
   const broadcast = subnet.family === 4 ? lastAddress(subnet) : undefined;
   return [subnet, broadcast, gateway].flatMap((each) => (each ? [single(each)] : []));
 }
 
 /** The parts of the subnets that no range allocates. */
-function excludedBy(ranges: readonly Range[]): readonly Prefix[] {
-  const space = ranges.flatMap(spaceOf);
-  const reserved = ranges.flatMap(reservedIn);
+function unallocatedParts(ranges: readonly Range[]): readonly Prefix[] {
+  const space = ranges.flatMap(allocatablePrefixes);
+  const reserved = ranges.flatMap(reservedAddresses);
   return ranges
     .flatMap(({ subnet }) => subtract(subnet, space))
     .filter((part) => subtract(part, reserved).length > 0);
 }
 
 /** Addresses that the old allocator could allocate and Hedgerow reserves. */
-function lostIn(allocator: Pick<Allocator, 'probe'>, range: Placed): readonly string[] {
-  const space = spaceOf(range);
+function lostAddressNotes(
+  allocator: Pick<Allocator, 'probe'>,
+  range: PooledRange,
+): readonly string[] {
+  const space = allocatablePrefixes(range);
   const isInSpace = (address: Address): boolean => space.some((part) => contains(part, address));
-  const own = reservedIn(range).filter(isInSpace).map(formatAddress);
-  const whole = prefixOf(range.pool.prefix);
-  const edges = [shifted(whole, 1n), shifted(lastAddress(whole), -1n)];
+  const own = reservedAddresses(range).filter(isInSpace).map(formatAddress);
+  const poolPrefix = prefixOf(range.pool.prefix);
+  const edgeAddresses = [
+    offsetAddress(poolPrefix, 1n),
+    offsetAddress(lastAddress(poolPrefix), -1n),
+  ];
   const router = range.pool.gateway === undefined ? [] : [must(parseAddress(range.pool.gateway))];
-  const ofPool = [...edges, ...router]
+  const poolReserved = [...edgeAddresses, ...router]
     .filter(isInSpace)
     .map(formatAddress)
     .filter((each) => !own.includes(each));
@@ -287,7 +298,7 @@ function lostIn(allocator: Pick<Allocator, 'probe'>, range: Placed): readonly st
     ...own.map(
       (each) => `${each} is no longer allocated: it is the gateway, network or broadcast address`,
     ),
-    ...ofPool.flatMap((each) => {
+    ...poolReserved.flatMap((each) => {
       const probed = allocator.probe(each);
       return probed.ok || probed.error.code !== 'reserved'
         ? []
@@ -302,7 +313,7 @@ function lostIn(allocator: Pick<Allocator, 'probe'>, range: Placed): readonly st
   ];
 }
 
-function routerNote({ gateway, pool }: Placed): readonly string[] {
+function routerNote({ gateway, pool }: PooledRange): readonly string[] {
   const text =
     gateway && contains(prefixOf(pool.prefix), gateway) ? formatAddress(gateway) : undefined;
   if (text === undefined || text === pool.gateway) return [];
@@ -312,20 +323,20 @@ function routerNote({ gateway, pool }: Placed): readonly string[] {
 }
 
 /** Advises which pool to add for a subnet that is in none. With flannel, the pool covers the range of all nodes. */
-function adviceFor(
+function missingPoolAdvice(
   old: OldNetwork,
   subnet: Prefix,
   cluster: Pick<ClusterState, 'members'>,
 ): string {
-  const ofAll = old.clusterSubnets.find(
+  const clusterSubnet = old.clusterSubnets.find(
     (each) => each.length < subnet.length && covers(each, subnet),
   );
-  if (ofAll !== undefined)
-    return `${poolAdvice(cluster, { subnet: ofAll, gateway: undefined, isRouted: false })} adds one for all hosts`;
+  if (clusterSubnet !== undefined)
+    return `${poolAdvice(cluster, { subnet: clusterSubnet, gateway: undefined, isRouted: false })} adds one for all hosts`;
   const ranges = old.sets.flat().filter((range) => covers(subnet, range.subnet));
   const command = poolAdvice(cluster, {
     subnet,
-    space: mergePrefixes(ranges.flatMap(spaceOf)),
+    space: mergePrefixes(ranges.flatMap(allocatablePrefixes)),
     gateway: ranges[0]?.gateway ?? 'none',
     isRouted: ['ptp', 'bridge'].includes(String(old.file.main['type'])),
   });
@@ -344,7 +355,8 @@ function poolObjections(
     .map((subnet) => {
       const text = formatPrefix(subnet);
       const part = pools.find((pool) => overlaps(prefixOf(pool.prefix), subnet));
-      if (part === undefined) return `no pool has ${text}: ${adviceFor(old, subnet, cluster)}`;
+      if (part === undefined)
+        return `no pool has ${text}: ${missingPoolAdvice(old, subnet, cluster)}`;
       return `no pool has all of ${text}: pool ${part.name} is only ${part.prefix}. \`hedgerow pool grow ${part.name} ${text}\` widens it`;
     });
   const shared = statics.flatMap(({ address: { address } }) => {
@@ -358,20 +370,20 @@ function poolObjections(
   return [...missing, ...shared];
 }
 
-function setObjections(sets: readonly (readonly Placed[])[]): readonly string[] {
+function rangeSetObjections(sets: readonly (readonly PooledRange[])[]): readonly string[] {
   const all = sets.flatMap((set, at) => set.map((range) => ({ ...range, at })));
   return all.flatMap((one, index) =>
     all.slice(index + 1).flatMap((other) => {
-      const both = `${formatPrefix(one.subnet)} and ${formatPrefix(other.subnet)}`;
+      const pairText = `${formatPrefix(one.subnet)} and ${formatPrefix(other.subnet)}`;
       if (one.at !== other.at && one.pool === other.pool)
         return [
-          `a container gets an address from each of ${both}, but only one from pool ${one.pool.name}: use a separate pool for each, or remove one from the file`,
+          `a container gets an address from each of ${pairText}, but only one from pool ${one.pool.name}: use a separate pool for each, or remove one from the file`,
         ];
       const isSame =
         one.subnet.length === other.subnet.length && one.gateway?.value === other.gateway?.value;
       if (isSame || !overlaps(one.subnet, other.subnet)) return [];
       return [
-        `the ranges in ${both} differ in gateway or prefix length, but hedgerow-ipam has one of each for a subnet: make them equal in the file`,
+        `the ranges in ${pairText} differ in gateway or prefix length, but hedgerow-ipam has one of each for a subnet: make them equal in the file`,
       ];
     }),
   );
@@ -382,7 +394,7 @@ function setObjections(sets: readonly (readonly Placed[])[]): readonly string[] 
  */
 function fallbackObjections(
   { file, routes }: OldNetwork,
-  set: readonly Placed[],
+  set: readonly PooledRange[],
 ): readonly string[] {
   const names = [...new Set(set.map(({ pool }) => pool.name))];
   if (names.length < 2) return [];
@@ -392,7 +404,7 @@ function fallbackObjections(
   if (type === 'bridge' && (isGateway || isDefaultGateway) && set[0]?.subnet.family === 4)
     return [why('a bridge is the gateway of only one IPv4 subnet')];
   return routes.flatMap(({ gw }) => {
-    const hop = addressIn(textOf(gw));
+    const hop = parseGoAddress(stringOrEmpty(gw));
     const isLocal = hop && set.some(({ pool }) => contains(prefixOf(pool.prefix), hop));
     const isGatewayOfSet = set.some(({ gateway }) => gateway?.value === hop?.value);
     return isLocal && !isGatewayOfSet ? [why(`only one of them reaches the router ${gw}`)] : [];
@@ -400,7 +412,7 @@ function fallbackObjections(
 }
 
 function fileObjections({ file, space }: OldNetwork): readonly string[] {
-  const misplaced = onlyInside.filter((key) => file.main[key] !== undefined);
+  const misplacedKeys = ipamOnlyKeys.filter((key) => file.main[key] !== undefined);
   const routing = standardPlugins.includes(file.main['type'])
     ? []
     : Object.keys(file.main).filter((key) => routingKey.test(key));
@@ -409,7 +421,7 @@ function fileObjections({ file, space }: OldNetwork): readonly string[] {
       (key) =>
         `"${key}" stands beside ipam, where the old allocator ignores it and hedgerow-ipam would obey it: move or remove it`,
     ),
-    ...misplaced.map(
+    ...misplacedKeys.map(
       (key) =>
         `"${key}" stands beside ipam, where it has no effect and hedgerow-ipam rejects it: move or remove it`,
     ),
@@ -444,7 +456,7 @@ function rewrite({ file }: OldNetwork, ipam: Fields): Pick<NewNetwork, 'text' | 
   const isOld = ['', '0.1.0', '0.2.0'].includes(file.cniVersion);
   if (isOld)
     notes.push(
-      `cniVersion becomes ${raisedVersion} (it was ${file.cniVersion || 'missing'}): hedgerow-ipam needs 0.3.0 or later`,
+      `cniVersion becomes ${upgradedCniVersion} (it was ${file.cniVersion || 'missing'}): hedgerow-ipam needs 0.3.0 or later`,
     );
-  return { text: file.rewritten(main, isOld ? raisedVersion : file.cniVersion), notes };
+  return { text: file.rewritten(main, isOld ? upgradedCniVersion : file.cniVersion), notes };
 }

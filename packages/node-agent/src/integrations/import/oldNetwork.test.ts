@@ -11,7 +11,7 @@ import { afterAll, describe, expect, it } from 'vitest';
 import { parseAllDocuments, stringify } from 'yaml';
 import type { PoolReport } from '../../contract/pools.ts';
 import { newIpam } from './newIpam.ts';
-import { type ReadOptions, readLeases, readOldNetwork, type Source } from './oldNetwork.ts';
+import { type OldAllocator, type ReadOptions, readLeases, readOldNetwork } from './oldNetwork.ts';
 
 const home = mkdtempSync(join(tmpdir(), 'hedgerow-old-'));
 afterAll(() => rmSync(home, { recursive: true }));
@@ -38,7 +38,7 @@ const allocator = {
 };
 const cluster = { pools: [], members: 3 };
 
-function imported(source: Source, content: unknown, options?: ReadOptions) {
+function imported(source: OldAllocator, content: unknown, options?: ReadOptions) {
   const old = must(readOldNetwork(saved(content), source, options));
   return { old, ...must(newIpam(allocator, old, cluster)) };
 }
@@ -270,7 +270,7 @@ describe('a NetworkAttachmentDefinition that kubectl reads', () => {
     const path = saved(imported('host-local', yaml).text);
     writeFileSync(`${path}.before-hedgerow`, yaml);
     const after = must(readOldNetwork(path, 'host-local'));
-    expect(after).toMatchObject({ isDone: true, file: { name: 'data' } });
+    expect(after).toMatchObject({ isConverted: true, file: { name: 'data' } });
     expect(after.subnets.map(formatPrefix)).toEqual([range]);
   });
 
@@ -316,7 +316,7 @@ describe('a dump of IPPools', () => {
   ])('in %s gives the allocations of this network', (_, dump) => {
     expect(must(leases(dump))).toMatchObject({
       isFound: true,
-      held: [
+      entries: [
         {
           address: '192.0.2.5',
           network: 'net',
@@ -332,13 +332,13 @@ describe('a dump of IPPools', () => {
   });
 
   it('is selected by network_name, and by node with slices', () => {
-    expect(must(leases({ items }, { network_name: 'blue' })).held).toMatchObject([
+    expect(must(leases({ items }, { network_name: 'blue' })).entries).toMatchObject([
       { address: '192.0.2.7' },
     ]);
     const slice = pool('blue-node1-192.0.2.16-28', '192.0.2.16/28', { 1: { id: 'c' } });
     expect(must(leases(slice, { network_name: 'blue', node_slice_size: '/28' }))).toMatchObject({
       isFound: true,
-      held: [{ address: '192.0.2.17' }],
+      entries: [{ address: '192.0.2.17' }],
     });
   });
 
@@ -454,7 +454,7 @@ describe('the imported network file', () => {
     const path = saved(config);
     writeFileSync(`${path}.before-hedgerow`, JSON.stringify(unnamed));
     expect(must(readOldNetwork(path, 'whereabouts'))).toMatchObject({
-      isDone: true,
+      isConverted: true,
       file: { name: 'blue' },
     });
   });
@@ -575,7 +575,7 @@ describe('an imported per-node subnet', () => {
 
 it("host-local's leases are read in each form, and a missing directory is reported", () => {
   const { old } = imported('host-local', local({ subnet: range, DataDir: home }));
-  expect(must(readLeases(old))).toMatchObject({ isFound: false, where: join(home, 'net') });
+  expect(must(readLeases(old))).toMatchObject({ isFound: false, path: join(home, 'net') });
   mkdirSync(join(home, 'net'));
   const leases = {
     '192.0.2.2': 'a\r\nnet1',
@@ -588,7 +588,7 @@ it("host-local's leases are read in each form, and a missing directory is report
   for (const [name, text] of Object.entries(leases)) writeFileSync(join(home, 'net', name), text);
   expect(must(readLeases(old))).toMatchObject({
     isFound: true,
-    held: [
+    entries: [
       { address: '192.0.2.2', container: 'a', interface: 'net1' },
       { address: '192.0.2.3', container: 'b', interface: 'eth0' },
       { address: '192.0.2.4', container: '' },

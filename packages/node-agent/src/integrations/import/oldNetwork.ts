@@ -1,16 +1,16 @@
 /** Reads a network as its old allocator reads it. docs/reference/import-files.md describes the formats. */
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { formatPrefix, mergePrefixes, type Prefix } from '@hedgerow/core/address';
-import { delegated } from './flannel.ts';
-import { badFile, cidrIn } from './goJson.ts';
+import { buildDelegateConfig } from './flannel.ts';
+import { badFile, parseGoCidr } from './goJson.ts';
 import { hostLocalSettings, readHostLocal } from './hostLocal.ts';
 import { readIpPools } from './ipPools.ts';
-import { type ListedNetwork, type NetworkFile, readFormerFile } from './networkFile.ts';
-import { type Leases, type Settings, spaceOf } from './ranges.ts';
+import { type ListedNetwork, type NetworkFile, readOriginalFile } from './networkFile.ts';
+import { allocatablePrefixes, type Leases, type Settings } from './ranges.ts';
 import { type PoolNaming, whereaboutsSettings } from './whereabouts.ts';
 
 /** The allocators whose files import reads. */
-export type Source = 'host-local' | 'whereabouts';
+export type OldAllocator = 'host-local' | 'whereabouts';
 
 /** The options of `hedgerow import` that supply information which the network's file lacks. */
 export interface ReadOptions {
@@ -27,10 +27,10 @@ export interface ReadOptions {
 
 /** A network before its import. */
 export interface OldNetwork extends Settings {
-  readonly source: Source;
+  readonly source: OldAllocator;
   readonly file: NetworkFile;
   /** True if an import has already rewritten the network's file. `file` is then the backup of the original. */
-  readonly isDone: boolean;
+  readonly isConverted: boolean;
   /** The subnets of the ranges: this node's with host-local, those of all nodes with whereabouts. */
   readonly subnets: readonly Prefix[];
   /** Exactly the addresses that the old allocator can allocate with this file. */
@@ -41,19 +41,19 @@ export interface OldNetwork extends Settings {
   readonly naming?: PoolNaming;
 }
 
-type Read = Settings & Pick<OldNetwork, 'file' | 'clusterSubnets' | 'naming'>;
+type ParsedNetwork = Settings & Pick<OldNetwork, 'file' | 'clusterSubnets' | 'naming'>;
 
 /**
  * Reads the network file `conf`, or its backup if an import has rewritten it. Codes: `input`, `other-ipam`, `usage`.
  */
 export function readOldNetwork(
   conf: string,
-  source: Source,
+  source: OldAllocator,
   options: ReadOptions = {},
 ): Result<OldNetwork> {
   const nodeSubnets: Prefix[] = [];
   for (const text of (options.subnets ?? []).flatMap((each) => each.split(','))) {
-    const prefix = cidrIn(text.trim())?.prefix;
+    const prefix = parseGoCidr(text.trim())?.prefix;
     if (prefix === undefined)
       return refuse(
         'usage',
@@ -61,9 +61,9 @@ export function readOldNetwork(
       );
     nodeSubnets.push(prefix);
   }
-  const former = readFormerFile(conf, source, options.name);
-  if (!former.ok) return former;
-  const { file, isDone } = former.value;
+  const original = readOriginalFile(conf, source, options.name);
+  if (!original.ok) return original;
+  const { file, isConverted } = original.value;
   const read = source === 'host-local' ? fromHostLocal(file, nodeSubnets) : fromWhereabouts(file);
   if (!read.ok) return read;
   const subnets = subnetsOf(read.value);
@@ -74,8 +74,8 @@ export function readOldNetwork(
       file.path,
       `the network uses ${names.join(', ')}, not --subnet ${unused}: correct or omit the option`,
     );
-  const space = mergePrefixes(read.value.sets.flat().flatMap(spaceOf));
-  return ok({ ...read.value, source, isDone, subnets, space });
+  const space = mergePrefixes(read.value.sets.flat().flatMap(allocatablePrefixes));
+  return ok({ ...read.value, source, isConverted, subnets, space });
 }
 
 /**
@@ -83,20 +83,20 @@ export function readOldNetwork(
  * would refuse the network.
  */
 export function spaceOfNetwork(network: ListedNetwork): readonly Prefix[] | undefined {
-  const [local, shared] = [network.read('host-local'), network.read('whereabouts')];
-  const read = local.ok
-    ? fromHostLocal(local.value, [])
-    : shared.ok
-      ? fromWhereabouts(shared.value)
-      : shared;
-  return read.ok ? read.value.sets.flat().flatMap(spaceOf) : undefined;
+  const [asHostLocal, asWhereabouts] = [network.read('host-local'), network.read('whereabouts')];
+  const read = asHostLocal.ok
+    ? fromHostLocal(asHostLocal.value, [])
+    : asWhereabouts.ok
+      ? fromWhereabouts(asWhereabouts.value)
+      : asWhereabouts;
+  return read.ok ? read.value.sets.flat().flatMap(allocatablePrefixes) : undefined;
 }
 
 /** Reads the addresses that the old allocator has allocated in a network. Code: `input`. */
 export function readLeases(old: OldNetwork, { ippools }: ReadOptions = {}): Result<Leases> {
   const { file, subnets, naming } = old;
   if (naming === undefined) return readHostLocal(file);
-  if (ippools === undefined) return ok({ held: [], isFound: false, where: '', notes: [] });
+  if (ippools === undefined) return ok({ entries: [], isFound: false, path: '', notes: [] });
   return readIpPools(ippools, { network: file.name, subnets, naming });
 }
 
@@ -104,22 +104,22 @@ function subnetsOf({ sets }: Settings): readonly Prefix[] {
   return [...new Map(sets.flat().map(({ subnet }) => [formatPrefix(subnet), subnet])).values()];
 }
 
-function fromHostLocal(file: NetworkFile, nodeSubnets: readonly Prefix[]): Result<Read> {
-  const plain =
+function fromHostLocal(file: NetworkFile, nodeSubnets: readonly Prefix[]): Result<ParsedNetwork> {
+  const effective =
     file.main['type'] === 'flannel'
-      ? delegated(file, nodeSubnets)
+      ? buildDelegateConfig(file, nodeSubnets)
       : ok({ file, clusterSubnets: [], notes: [] });
-  if (!plain.ok) return plain;
-  const settings = hostLocalSettings(plain.value.file, nodeSubnets);
+  if (!effective.ok) return effective;
+  const settings = hostLocalSettings(effective.value.file, nodeSubnets);
   if (!settings.ok) return settings;
   return ok({
-    ...plain.value,
+    ...effective.value,
     ...settings.value,
-    notes: [...plain.value.notes, ...settings.value.notes],
+    notes: [...effective.value.notes, ...settings.value.notes],
   });
 }
 
-function fromWhereabouts(file: NetworkFile): Result<Read> {
+function fromWhereabouts(file: NetworkFile): Result<ParsedNetwork> {
   if (file.main['type'] === 'flannel')
     return badFile(
       file.path,

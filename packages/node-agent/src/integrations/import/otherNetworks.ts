@@ -15,18 +15,18 @@ import { mkdirDurably, removeDurably } from '../../support/disk.ts';
 import { fileErrorText } from '../../support/fileErrorText.ts';
 import { readText } from './documents.ts';
 import { type ClusterState, migrationOf } from './fence.ts';
-import { addressIn, cidrIn } from './goJson.ts';
+import { parseGoAddress, parseGoCidr } from './goJson.ts';
 import { hostLocalFolder } from './hostLocal.ts';
-import type { Locate, Machine } from './machine.ts';
-import { networksIn } from './networkFile.ts';
+import type { Machine, SandboxLocator } from './machine.ts';
+import { readNetworks } from './networkFile.ts';
 import { type OldNetwork, spaceOfNetwork } from './oldNetwork.ts';
-import { allowedIn } from './poolFit.ts';
+import { allowedSpans } from './poolFit.ts';
 import type { Leases } from './ranges.ts';
-import { entryFor, isOfOldAllocator, oldAllocator } from './runtimeCache.ts';
-import type { Plan, Site, Source } from './types.ts';
+import { findCacheEntry, isOfOldAllocator, oldAllocatorPattern } from './runtimeCache.ts';
+import type { ImportSite, Plan, Source } from './types.ts';
 
 /** Evidence that another network uses an old allocator. */
-export interface Sign {
+export interface NetworkEvidence {
   readonly name: string;
   /** The prefixes in which the other network allocates. Absent if they could not be read. */
   readonly space?: readonly Prefix[] | undefined;
@@ -36,18 +36,18 @@ export interface Sign {
 }
 
 /** The record of one network's import, as the state directory stores it. */
-type Imported = Pick<Plan, 'ranges'> & {
+type ImportRecord = Pick<Plan, 'ranges'> & {
   readonly names: readonly string[];
   readonly isDone: boolean;
 };
 
-function recordPath({ stateDir }: Site, name = ''): string {
+function recordPath({ stateDir }: ImportSite, name = ''): string {
   return join(stateDir, 'imports', encodeURIComponent(name));
 }
 
 /** Records in the state directory that this node has imported a network. Codes: `io`, `install`. */
 export function recordImport(
-  site: Site,
+  site: ImportSite,
   { names = [], ranges }: Plan,
   isDone: boolean,
 ): Result<void> {
@@ -55,17 +55,17 @@ export function recordImport(
 }
 
 /** Stores JSON in a private folder of the state directory. Codes: `io`, `install`. */
-export function writeRecord(site: Site, path: string, record: object): Result<void> {
+export function writeRecord(site: ImportSite, path: string, record: object): Result<void> {
   try {
     mkdirDurably(dirname(path), 0o700);
   } catch (error) {
     return refuse('io', `Cannot create ${dirname(path)}: ${fileErrorText(error)}.`);
   }
-  return site.placeFile(path, Buffer.from(JSON.stringify(record)), 0o600);
+  return site.installFile(path, Buffer.from(JSON.stringify(record)), 0o600);
 }
 
 /** Removes the record of a network's import, for `--undo`. Code: `io`. */
-export function forgetImport(site: Site, name: string): Result<void> {
+export function removeImportRecord(site: ImportSite, name: string): Result<void> {
   try {
     return ok(removeDurably(recordPath(site, name)));
   } catch (error) {
@@ -75,37 +75,37 @@ export function forgetImport(site: Site, name: string): Result<void> {
 
 /** One line for each network that keeps this node's import of `plan` unfinished. */
 export function otherNetworks(
-  site: Site,
+  site: ImportSite,
   cluster: ClusterState,
   plan: Pick<Plan, 'ranges' | 'names'> & { readonly sharing: Source['ranges'] },
-  signs: readonly Sign[],
+  candidates: readonly NetworkEvidence[],
 ): readonly string[] {
   const fenced = cluster.pools.flatMap((pool) => {
-    const own = plan.ranges.find((each) => each.pool === pool.name)?.range.map(prefixOf);
-    if (own === undefined) return [];
+    const ownRanges = plan.ranges.find((each) => each.pool === pool.name)?.range.map(prefixOf);
+    if (ownRanges === undefined) return [];
     const range = migrationOf(cluster, pool.name)?.range.map(prefixOf) ?? [];
-    const isWhole = plan.sharing !== 'shared' && !coversAll(range, own);
-    return allowedIn(pool, isWhole ? [prefixOf(pool.prefix)] : [...own, ...range]);
+    const fencesWholePool = plan.sharing !== 'shared' && !coversAll(range, ownRanges);
+    return allowedSpans(pool, fencesWholePool ? [prefixOf(pool.prefix)] : [...ownRanges, ...range]);
   });
-  const done = new Set(plan.names);
-  const recorded = inFolder(recordPath(site), (path): readonly Sign[] => {
-    const { names, ranges, isDone }: Imported = JSON.parse(readFileSync(path, 'utf8'));
+  const importedNames = new Set(plan.names);
+  const recorded = scanFolder(recordPath(site), (path): readonly NetworkEvidence[] => {
+    const { names, ranges, isDone }: ImportRecord = JSON.parse(readFileSync(path, 'utf8'));
     const [name = ''] = names;
-    if (isDone) for (const each of names) done.add(each);
+    if (isDone) for (const each of names) importedNames.add(each);
     if (isDone || name === plan.names?.[0]) return [];
     const space = ranges.flatMap(({ range }) => range.map(prefixOf));
     return [{ name, space, evidence: 'its import on this host is not finished' }];
   });
-  const found = [...recorded, ...signs].filter(
+  const found = [...recorded, ...candidates].filter(
     ({ name, space, isPast }) =>
       ![name, name.replace(/.*\//, '')].some((each) => site.ignoredNetworks?.includes(each)) &&
-      !(isPast && done.has(name)) &&
+      !(isPast && importedNames.has(name)) &&
       (space?.some((part) => fenced.some((span) => spansOverlap(span, spanOf(part)))) ?? true),
   );
-  const first = found.filter(
+  const distinct = found.filter(
     ({ name }, at) => found.findIndex((each) => each.name === name) === at,
   );
-  return first.map(({ name, space, evidence }) =>
+  return distinct.map(({ name, space, evidence }) =>
     space === undefined
       ? `${name} could not be checked for a network in the fenced range: ${evidence}`
       : `network ${name} also allocates in the fenced range: ${evidence}`,
@@ -116,11 +116,14 @@ export function otherNetworks(
  * Collects evidence of other networks from each entry of a folder. An unreadable path counts as evidence, since it may
  * hide a network.
  */
-function inFolder(
+function scanFolder(
   folder: string,
-  read: (path: string, name: string) => readonly Sign[],
-): readonly Sign[] {
-  const tried = (path: string, work: () => readonly Sign[]): readonly Sign[] => {
+  read: (path: string, name: string) => readonly NetworkEvidence[],
+): readonly NetworkEvidence[] {
+  const tryRead = (
+    path: string,
+    work: () => readonly NetworkEvidence[],
+  ): readonly NetworkEvidence[] => {
     try {
       return work();
     } catch (error) {
@@ -128,33 +131,34 @@ function inFolder(
       return isGone ? [] : [{ name: path, evidence: fileErrorText(error) }];
     }
   };
-  return tried(folder, () =>
+  return tryRead(folder, () =>
     readdirSync(folder)
       .filter((name) => !name.startsWith('.'))
-      .flatMap((name) => tried(join(folder, name), () => read(join(folder, name), name))),
+      .flatMap((name) => tryRead(join(folder, name), () => read(join(folder, name), name))),
   );
 }
 
 /**
- * Finds other networks of host-local and whereabouts in /etc/cni/net.d and in the folder of `own`, the file being
- * imported. A network with the same name as `own` counts as a copy, and is skipped.
+ * Finds other networks of host-local and whereabouts in /etc/cni/net.d and in the folder of `ownFile`, the file being
+ * imported. A network with the same name as `ownFile` counts as a copy, and is skipped.
  */
-export function signsInFiles(own?: OldNetwork['file']): readonly Sign[] {
-  const folders = new Set(['/etc/cni/net.d', ...(own ? [dirname(resolve(own.path))] : [])]);
+export function evidenceFromFiles(ownFile?: OldNetwork['file']): readonly NetworkEvidence[] {
+  const folders = new Set(['/etc/cni/net.d', ...(ownFile ? [dirname(resolve(ownFile.path))] : [])]);
   return [...folders].flatMap((folder) =>
-    inFolder(folder, (path) => {
+    scanFolder(folder, (path) => {
       if (!/\.(conf|conflist|json|ya?ml)$/.test(path) || !statSync(path).isFile()) return [];
       const text = readText(path, 'IPPool dump');
       if (!text.ok) return [{ name: path, evidence: 'it cannot be read' }];
-      if (!oldAllocator.test(text.value)) return [];
-      const networks = networksIn(path);
+      if (!oldAllocatorPattern.test(text.value)) return [];
+      const networks = readNetworks(path);
       if (!networks.ok)
         return [{ name: path, space: subnetsIn(text.value), evidence: 'it is not valid' }];
       return networks.value.flatMap((network) => {
         const { label, name, isObject, config } = network;
-        const isOwn = isObject && own?.isObject ? label === own.label : name === own?.name;
-        const isOwnFile = !isObject && own !== undefined && path === resolve(own.path);
-        if (isOwn || isOwnFile || !oldAllocator.test(config)) return [];
+        const isOwn =
+          isObject && ownFile?.isObject ? label === ownFile.label : name === ownFile?.name;
+        const isOwnFile = !isObject && ownFile !== undefined && path === resolve(ownFile.path);
+        if (isOwn || isOwnFile || !oldAllocatorPattern.test(config)) return [];
         const space = spaceOfNetwork(network) ?? subnetsIn(config);
         const evidence = space ? `see ${path}` : `import cannot read a range from ${path}`;
         return [{ name: label || path, space, evidence }];
@@ -169,7 +173,7 @@ export function signsInFiles(own?: OldNetwork['file']): readonly Sign[] {
  */
 function subnetsIn(config: string): readonly Prefix[] | undefined {
   const texts = [...config.matchAll(/"(?:subnet|range)\\?"\s*:\s*\\?"(?:[^"-]*-)?([^"\\]*)/gi)];
-  const subnets = texts.flatMap(([, text = '']) => cidrIn(text)?.prefix ?? []);
+  const subnets = texts.flatMap(([, text = '']) => parseGoCidr(text)?.prefix ?? []);
   return subnets.length > 0 && subnets.length === texts.length ? subnets : undefined;
 }
 
@@ -177,47 +181,50 @@ function subnetsIn(config: string): readonly Prefix[] | undefined {
  * Finds other networks in which an old allocator has containers. The evidence comes from the runtime's cache,
  * whereabouts' IPPools, and host-local's other lease directories.
  */
-export function signsInUse(
+export function evidenceFromLeases(
   old: OldNetwork,
   leases: Leases,
-  { cache, here }: Machine,
-  { locate, allocator }: { readonly locate: Locate; readonly allocator: Pick<Allocator, 'holder'> },
-): readonly Sign[] {
-  const signOf = (name: string, text: string, evidence: string): readonly Sign[] => {
-    const [address, holder] = [addressIn(text), allocator.holder(text)];
-    const isHedgerows = holder.ok && holder.value?.network === name;
-    return address && !isHedgerows
+  { cache, netnsByAddress }: Machine,
+  {
+    locate,
+    allocator,
+  }: { readonly locate: SandboxLocator; readonly allocator: Pick<Allocator, 'holder'> },
+): readonly NetworkEvidence[] {
+  const toEvidence = (name: string, text: string, evidence: string): readonly NetworkEvidence[] => {
+    const [address, holder] = [parseGoAddress(text), allocator.holder(text)];
+    const isOwnAllocation = holder.ok && holder.value?.network === name;
+    return address && !isOwnAllocation
       ? [{ name, space: [single(address)], evidence, isPast: true }]
       : [];
   };
   const cached = [
-    ...leases.held.map((lease) => ({ ...lease, entry: entryFor(cache, lease) })),
+    ...leases.entries.map((lease) => ({ ...lease, entry: findCacheEntry(cache, lease) })),
     ...cache.entries.flatMap((entry) =>
       entry.addresses.map((address) => ({ ...entry, address, entry, interface: '' })),
     ),
   ].flatMap(({ entry, ...lease }) => {
     if (!entry?.network || !isOfOldAllocator(entry)) return [];
-    if (!here.has(lease.address) && locate(lease).sandboxes.length === 0) return [];
-    return signOf(
+    if (!netnsByAddress.has(lease.address) && locate(lease).sandboxes.length === 0) return [];
+    return toEvidence(
       entry.network,
       lease.address,
       `a container of this host has ${lease.address} on it`,
     );
   });
   const dataDir = dirname(hostLocalFolder(old.file));
-  const leased = inFolder(dataDir, (path, name) =>
-    inFolder(path, (_, file) => {
-      const address = addressIn(file);
-      const isLive = address !== undefined && here.has(formatAddress(address));
-      return isLive ? signOf(name, file, `${path} has the lease of ${file}`) : [];
+  const leased = scanFolder(dataDir, (path, name) =>
+    scanFolder(path, (_, file) => {
+      const address = parseGoAddress(file);
+      const isLive = address !== undefined && netnsByAddress.has(formatAddress(address));
+      return isLive ? toEvidence(name, file, `${path} has the lease of ${file}`) : [];
     }),
   );
   return [
     ...cache.unread.map(({ path, why }) => ({ name: path, evidence: why })),
     ...cached,
     ...leased,
-    ...(leases.ofOthers ?? []).flatMap(({ network, address }) =>
-      signOf(network, address, `the IPPool of this name lists ${address}`),
+    ...(leases.otherLeases ?? []).flatMap(({ network, address }) =>
+      toEvidence(network, address, `the IPPool of this name lists ${address}`),
     ),
   ];
 }

@@ -3,7 +3,7 @@ import { prefixOf } from '@hedgerow/core/address';
 import { expect, it } from 'vitest';
 import type { MigrationReport } from '../../contract/migrations.ts';
 import type { PoolReport } from '../../contract/pools.ts';
-import { type Facts, planSteps, planText, refusalsIn } from './plan.ts';
+import { countRefusals, type Facts, planSteps, planText } from './plan.ts';
 
 const address = '10.244.1.9';
 const lease = { address, network: 'old', container: 'web', interface: 'eth0' };
@@ -31,7 +31,7 @@ const heldBy = (network: string, container: string) => ({
 const switched: Facts = {
   allocator: free,
   cluster: cluster(),
-  here: new Map([[address, '/run/netns/web']]),
+  netnsByAddress: new Map([[address, '/run/netns/web']]),
   locate: () => ({ sandboxes: [] }),
   onHost: [],
   subnets: [prefixOf('10.244.1.0/24')],
@@ -39,7 +39,7 @@ const switched: Facts = {
 };
 const before: Facts = { ...switched, whyUnlisted: '--ippools was not given' };
 const sandboxes = [{ path: '/run/netns/web', inode: '1' }];
-const hidden: Facts = { ...before, here: new Map(), locate: () => ({ sandboxes }) };
+const hidden: Facts = { ...before, netnsByAddress: new Map(), locate: () => ({ sandboxes }) };
 const uncertain: Facts = { ...hidden, locate: () => ({ sandboxes, isUncertain: true }) };
 const { locate: _, ...ofDocker } = hidden;
 
@@ -59,8 +59,8 @@ it.each<[string, Facts, string]>([
     'adopted',
   ],
   ['is in use', before, 'adopt'],
-  ['is on no interface', { ...before, here: new Map() }, 'gone'],
-  ['is on the host', { ...before, here: new Map(), onHost: [address] }, 'hold'],
+  ['is on no interface', { ...before, netnsByAddress: new Map() }, 'gone'],
+  ['is on the host', { ...before, netnsByAddress: new Map(), onHost: [address] }, 'hold'],
   ['is in no pool', { ...before, cluster: { ...cluster(), pools: [] } }, 'refused'],
   ['is the gateway of new containers', { ...before, gateways: [address] }, 'refused'],
   [
@@ -92,7 +92,7 @@ it.each<[string, Facts, readonly string[]]>([
   ['stops the import', before, ['refused']],
   ['is held once the network file uses Hedgerow', switched, ['hold']],
   ['is held where the old allocator never allocates', { ...before, space: [] }, ['hold']],
-  ['is held on the host', { ...before, here: new Map(), onHost: [address] }, ['hold']],
+  ['is held on the host', { ...before, netnsByAddress: new Map(), onHost: [address] }, ['hold']],
   ['is ignored outside the subnets', { ...before, subnets: [] }, []],
   ['is ignored where Hedgerow allocated it', { ...before, allocator: heldBy('new', 'db') }, []],
   [
@@ -120,7 +120,7 @@ it('the import plan names the namespace and the cause of a refusal', () => {
     isSwitched: false,
   };
   const plan = { steps: planSteps(before, []), ...rest };
-  expect(refusalsIn(plan)).toBe(2);
+  expect(countRefusals(plan)).toBe(2);
   expect(planText(plan)).toContain(
     `REFUSE  ${address}: in use in /run/netns/web, but --ippools was not given`,
   );

@@ -6,8 +6,8 @@ import { must } from '@hedgerow/core';
 import { contains, type Prefix, parseAddress, prefixOf } from '@hedgerow/core/address';
 import type { Allocator, Holder } from '../../allocator/index.ts';
 import type { PoolReport } from '../../contract/pools.ts';
-import { type ClusterState, heldHere, stageIn } from './fence.ts';
-import type { Locate } from './machine.ts';
+import { type ClusterState, locallyHeldAddresses, ownMigrationStage } from './fence.ts';
+import type { SandboxLocator } from './machine.ts';
 import type { Foreign, Plan, Step } from './types.ts';
 
 /** The information about this machine and the old network from which an import is planned. */
@@ -15,12 +15,12 @@ export interface Facts {
   readonly allocator: Pick<Allocator, 'holder' | 'probe'>;
   readonly cluster: ClusterState;
   /** Addresses in the containers' namespaces, each with the path of its namespace. */
-  readonly here: ReadonlyMap<string, string>;
+  readonly netnsByAddress: ReadonlyMap<string, string>;
   /**
    * Finds the network namespaces that may use a lease whose address is on no interface. It is absent if the old
    * allocator lists only running containers, because every lease is then in use.
    */
-  readonly locate?: Locate;
+  readonly locate?: SandboxLocator;
   /** A message for each address that two containers have, by address. */
   readonly duplicates?: ReadonlyMap<string, string>;
   /** Addresses that must not become an allocation of their listed owner, each with the reason. */
@@ -53,8 +53,8 @@ type Verdict = Omit<Step, keyof Foreign | 'netns'> & { readonly interface?: stri
  */
 export function planSteps(facts: Facts, listed: readonly Foreign[]): Step[] {
   const known = new Set(listed.map(({ address }) => address));
-  const unlisted = [...new Set([...facts.here.keys(), ...facts.onHost])]
-    .filter((address) => !known.has(address) && isIn(facts.subnets, address))
+  const unlisted = [...new Set([...facts.netnsByAddress.keys(), ...facts.onHost])]
+    .filter((address) => !known.has(address) && isInPrefixes(facts.subnets, address))
     .flatMap((address) => unlistedStep(facts, address) ?? []);
   const steps = listed.map((each) => listedStep(facts, each));
   return [...steps, ...unlisted].sort((a, b) =>
@@ -63,19 +63,19 @@ export function planSteps(facts: Facts, listed: readonly Foreign[]): Step[] {
 }
 
 /** True when one of the prefixes contains this canonical address. */
-export function isIn(prefixes: readonly Prefix[], address: string): boolean {
+export function isInPrefixes(prefixes: readonly Prefix[], address: string): boolean {
   const parsed = must(parseAddress(address));
   return prefixes.some((prefix) => contains(prefix, parsed));
 }
 
 /** The pool that contains an address. */
 export function poolOf({ pools }: ClusterState, address: string): PoolReport | undefined {
-  return pools.find(({ prefix }) => isIn([prefixOf(prefix)], address));
+  return pools.find(({ prefix }) => isInPrefixes([prefixOf(prefix)], address));
 }
 
 /** True when the pool's own settings keep the address from every container. */
 export function isReserved({ gateway, exclude }: PoolReport, address: string): boolean {
-  return gateway === address || isIn(exclude.map(prefixOf), address);
+  return gateway === address || isInPrefixes(exclude.map(prefixOf), address);
 }
 
 /** True when the allocation belongs to this container. The interface of a Docker allocation has a random name. */
@@ -85,26 +85,26 @@ export function isOwner(each: Foreign, { network, attachment }: Holder): boolean
 }
 
 function listedStep(facts: Facts, each: Foreign): Step {
-  const seen = facts.here.get(each.address);
+  const seenNetns = facts.netnsByAddress.get(each.address);
   const pool = poolOf(facts.cluster, each.address);
-  const found = seen === undefined ? facts.locate?.(each) : undefined;
-  const netns = seen ?? (found?.isUncertain ? '' : (found?.sandboxes[0]?.path ?? ''));
-  const isAbsent = found?.sandboxes.length === 0;
-  const step = { ...each, netns, ...(pool && { pool: pool.name }), ...(isAbsent ? {} : found) };
+  const located = seenNetns === undefined ? facts.locate?.(each) : undefined;
+  const netns = seenNetns ?? (located?.isUncertain ? '' : (located?.sandboxes[0]?.path ?? ''));
+  const isAbsent = located?.sandboxes.length === 0;
+  const step = { ...each, netns, ...(pool && { pool: pool.name }), ...(isAbsent ? {} : located) };
   const goneStep = {
     ...step,
     state: 'gone',
     reason: 'no container of this machine has it',
   } as const;
   if (pool === undefined)
-    return isAbsent || found?.isUncertain
+    return isAbsent || located?.isUncertain
       ? goneStep
       : { ...step, state: 'refused', reason: 'no pool contains it' };
-  if (seen === undefined && facts.onHost.includes(each.address))
-    return { ...step, ...hold(facts, each.address, 'an interface of the host has it') };
+  if (seenNetns === undefined && facts.onHost.includes(each.address))
+    return { ...step, ...holdVerdict(facts, each.address, 'an interface of the host has it') };
   if (isAbsent) return goneStep;
-  if (found?.isUncertain) return { ...step, ...classifyUncertain(facts, step, pool) };
-  const note = found && {
+  if (located?.isUncertain) return { ...step, ...classifyUncertain(facts, step, pool) };
+  const note = located && {
     reason: `it is on no interface, but its sandbox ${netns || 'still'} exists`,
   };
   return { ...step, ...note, ...classifyLease(facts, step, pool) };
@@ -123,7 +123,7 @@ function classifyUncertain(
   if (
     holder.ok &&
     holder.value !== undefined &&
-    stageIn(facts.cluster, pool.name) !== 'importing'
+    ownMigrationStage(facts.cluster, pool.name) !== 'importing'
   ) {
     const verdict = classifyAllocated(facts, each, holder.value, pool);
     if (verdict.state !== 'refused') return verdict;
@@ -131,7 +131,7 @@ function classifyUncertain(
   const [first, ...more] = each.sandboxes ?? [];
   const where = `${first?.path}${more.length > 0 ? ` or ${more.length} more namespaces` : ''}`;
   const reason = `it is on no interface, but ${where} may be its sandbox: the runtime's cache does not tell`;
-  return hold(facts, each.address, reason);
+  return holdVerdict(facts, each.address, reason);
 }
 
 function classifyLease(
@@ -143,22 +143,23 @@ function classifyLease(
   const holder = facts.allocator.holder(address);
   if (!holder.ok) return { state: 'refused', reason: holder.error.message };
   if (holder.value !== undefined) return classifyAllocated(facts, each, holder.value, pool);
-  if (heldHere(facts.cluster).has(address)) return { state: 'held' };
+  if (locallyHeldAddresses(facts.cluster).has(address)) return { state: 'held' };
   if (facts.duplicates?.has(address))
     return { state: 'refused', reason: 'two containers have it: stop one of them' };
   const doubt = facts.doubts?.get(address);
-  if (doubt !== undefined) return hold(facts, address, doubt);
+  if (doubt !== undefined) return holdVerdict(facts, address, doubt);
   if (facts.gateways?.includes(address)) {
     const reason = 'new containers would get it as their gateway: remove this container first';
     return { state: 'refused', reason };
   }
-  if (each.container === '') return hold(facts, address, 'its container is unknown');
+  if (each.container === '') return holdVerdict(facts, address, 'its container is unknown');
   const probed = facts.allocator.probe(address);
-  if (!probed.ok) return hold(facts, address, probed.error.message);
+  if (!probed.ok) return holdVerdict(facts, address, probed.error.message);
   const { from } = probed.value;
   if (from === undefined) return { state: 'adopt' };
   const isSticky = pool.stickyMs > 0 && each.stickyName !== undefined;
-  if (facts.isInterleaved && !isSticky) return hold(facts, address, `host ${from} owns its block`);
+  if (facts.isInterleaved && !isSticky)
+    return holdVerdict(facts, address, `host ${from} owns its block`);
   return { state: 'adopt', from, reason: `its block is being requested from host ${from}` };
 }
 
@@ -169,20 +170,20 @@ function classifyAllocated(facts: Facts, each: Foreign, holder: Holder, pool: Po
   const isSame = attachment.container === each.container && attachment.interface === each.interface;
   if (isSame || isOwner(each, holder)) return { state: 'adopted', interface: attachment.interface };
   const other = `${network}/${attachment.container}:${attachment.interface}`;
-  const stage = stageIn(facts.cluster, pool.name);
+  const stage = ownMigrationStage(facts.cluster, pool.name);
   const isComplete = facts.whyUnlisted === undefined && (stage ?? 'imported') === 'imported';
   if (isComplete) return { state: 'gone', reason: `Hedgerow has since allocated it to ${other}` };
   // If the other allocation is on the same network, hold the address instead of refusing the import. After
   // `import --undo`, an allocation outlives its container until the agent releases it.
   if (network === each.network)
-    return hold(facts, each.address, `it is still allocated to ${other}`);
+    return holdVerdict(facts, each.address, `it is still allocated to ${other}`);
   return { state: 'refused', reason: `Hedgerow allocated it to ${other}: stop one of the two` };
 }
 
 function unlistedStep(facts: Facts, address: string): Step | undefined {
   const pool = poolOf(facts.cluster, address);
-  const netns = facts.here.get(address);
-  const needsLease = isIn(facts.space, address) && !facts.gateways?.includes(address);
+  const netns = facts.netnsByAddress.get(address);
+  const needsLease = isInPrefixes(facts.space, address) && !facts.gateways?.includes(address);
   // Hold the pool's gateway address if the old allocator leased it to a container. Otherwise the agent would report an
   // orphaned address, and conclude that the old allocator still runs.
   const isLeasedGateway = pool?.gateway === address && netns !== undefined && needsLease;
@@ -192,16 +193,16 @@ function unlistedStep(facts: Facts, address: string): Step | undefined {
   const owner = { address, network: '', container: '', interface: '' };
   const step = { ...owner, pool: pool.name, netns: netns ?? '' };
   if (netns === undefined)
-    return { ...step, ...hold(facts, address, 'an interface of the host has it') };
+    return { ...step, ...holdVerdict(facts, address, 'an interface of the host has it') };
   const where = `in use in ${netns || 'a network namespace of this machine'}`;
-  const verdict = hold(facts, address, `${where}, without a lease`);
+  const verdict = holdVerdict(facts, address, `${where}, without a lease`);
   if (verdict.state === 'held' || facts.whyUnlisted === undefined || !needsLease || isLeasedGateway)
     return { ...step, ...verdict };
   return { ...step, state: 'refused', reason: `${where}, but ${facts.whyUnlisted}` };
 }
 
-function hold({ cluster }: Facts, address: string, reason: string): Verdict {
-  return heldHere(cluster).has(address) ? { state: 'held' } : { state: 'hold', reason };
+function holdVerdict({ cluster }: Facts, address: string, reason: string): Verdict {
+  return locallyHeldAddresses(cluster).has(address) ? { state: 'held' } : { state: 'hold', reason };
 }
 
 const verbs: Readonly<Record<Step['state'], string>> = {
@@ -232,12 +233,12 @@ export function planText(plan: Plan): string {
 function stepText(step: Step): string {
   const { state, address, name, network, container, reason } = step;
   const attachment = container && `${network}/${container.slice(0, 12)}:${step.interface}`;
-  const who = [name, attachment].filter(Boolean).join(' ');
+  const holderText = [name, attachment].filter(Boolean).join(' ');
   const why = reason === undefined ? '' : `: ${reason}`;
-  return `  ${verbs[state].padEnd(7)} ${address}${who && `  ${who}`}${why}`;
+  return `  ${verbs[state].padEnd(7)} ${address}${holderText && `  ${holderText}`}${why}`;
 }
 
 /** The number of problems that the operator must resolve. */
-export function refusalsIn({ steps, objections }: Plan): number {
+export function countRefusals({ steps, objections }: Plan): number {
   return steps.filter(({ state }) => state === 'refused').length + objections.length;
 }

@@ -31,16 +31,16 @@ const maxRanges = 32;
 /** The number of blocks per member in a pool that an import suggests, if the pool has enough addresses. */
 const blocksPerMember = 8;
 
-function spansIn(items: readonly string[] = []): readonly Span[] {
+function parseSpans(items: readonly string[] = []): readonly Span[] {
   return items.map((item) => must(parseSpan(item)));
 }
 
-function common(spans: readonly Span[], others: readonly Span[]): readonly Span[] {
+function intersectSpans(spans: readonly Span[], others: readonly Span[]): readonly Span[] {
   return withoutSpans(spans, withoutSpans(spans, others));
 }
 
 /** Merges disjoint prefixes into as few contiguous address ranges as possible. */
-function joined(prefixes: readonly Prefix[]): readonly Span[] {
+function mergeToSpans(prefixes: readonly Prefix[]): readonly Span[] {
   const spans: Span[] = [];
   for (const span of prefixes.map(spanOf).sort((a, b) => Number(a.first - b.first))) {
     const last = spans.at(-1);
@@ -51,13 +51,13 @@ function joined(prefixes: readonly Prefix[]): readonly Span[] {
 }
 
 /** The addresses of `space` that the pool allocates, automatically or on request. */
-export function allowedIn(pool: PoolReport, space: readonly Prefix[]): readonly Span[] {
-  const listed = spansIn([...(pool.range ?? [pool.prefix]), ...(pool.static ?? [])]);
-  return withoutSpans(common(space.map(spanOf), listed), spansIn(pool.exclude));
+export function allowedSpans(pool: PoolReport, space: readonly Prefix[]): readonly Span[] {
+  const listed = parseSpans([...(pool.range ?? [pool.prefix]), ...(pool.static ?? [])]);
+  return withoutSpans(intersectSpans(space.map(spanOf), listed), parseSpans(pool.exclude));
 }
 
 /** The requirements that a pool must meet to replace a network's old allocator. */
-export interface Demand {
+export interface PoolRequirements {
   /** The prefixes of the pool from which the old allocator allocates. */
   readonly space: readonly Prefix[];
   /** True if containers can request an address, and so can start even if the pool allocates none automatically. */
@@ -72,15 +72,15 @@ export interface Demand {
  * Checks a pool against what a network needs. Returns an objection if no container could start, and a note for each
  * part of the old range that is no longer allocated automatically.
  */
-export function fitOf(pool: PoolReport, demand: Demand): Findings {
+export function checkPoolFit(pool: PoolReport, needs: PoolRequirements): Findings {
   const { name } = pool;
   if (pool.outsideZone !== undefined)
     return { objections: [`${outsideZoneText([pool])}: ${zoneAdvice}`], notes: [] };
-  const old = joined(demand.space);
-  const excluded = common(old, spansIn(pool.exclude));
-  const onRequest = withoutSpans(common(old, spansIn(pool.static)), excluded);
-  const rest = withoutSpans(old, [...excluded, ...onRequest]);
-  const left = common(rest, spansIn(pool.range ?? [pool.prefix]));
+  const old = mergeToSpans(needs.space);
+  const excluded = intersectSpans(old, parseSpans(pool.exclude));
+  const staticSpans = withoutSpans(intersectSpans(old, parseSpans(pool.static)), excluded);
+  const rest = withoutSpans(old, [...excluded, ...staticSpans]);
+  const automatic = intersectSpans(rest, parseSpans(pool.range ?? [pool.prefix]));
   const line = (spans: readonly Span[], verb: string, edit: string): readonly string[] => {
     const texts = spans.map(formatSpan);
     const command = `hedgerow pool set ${name} ${texts.map((text) => edit + text).join(' ')}`;
@@ -88,18 +88,18 @@ export function fitOf(pool: PoolReport, demand: Demand): Findings {
       ? []
       : [`pool ${name} ${verb} ${texts.join(', ')} of the old range (\`${command}\` changes that)`];
   };
-  const lost = [
-    ...line(withoutSpans(rest, left), 'has no range for', 'range+='),
-    ...line(onRequest, 'allocates only on request', 'static-='),
+  const lostRangeNotes = [
+    ...line(withoutSpans(rest, automatic), 'has no range for', 'range+='),
+    ...line(staticSpans, 'allocates only on request', 'static-='),
     ...line(excluded, 'excludes', 'exclude-='),
   ];
   const disabled = `pool ${name} is disabled (\`hedgerow pool enable ${name}\` changes that)`;
-  const causes = [...(pool.disabled ? [disabled] : []), ...lost];
+  const causes = [...(pool.disabled ? [disabled] : []), ...lostRangeNotes];
   const isServed =
-    !pool.disabled && (left.length > 0 || (demand.mayRequest && onRequest.length > 0));
-  if (!isServed && !demand.hasFallback)
+    !pool.disabled && (automatic.length > 0 || (needs.mayRequest && staticSpans.length > 0));
+  if (!isServed && !needs.hasFallback)
     return { objections: [`no container would get an address: ${causes.join('; ')}`], notes: [] };
-  return { objections: [], notes: [...causes, ...blockNote(pool, left, demand.nodes)] };
+  return { objections: [], notes: [...causes, ...blockNote(pool, automatic, needs.nodes)] };
 }
 
 function blockNote(pool: PoolReport, spans: readonly Span[], nodes: number): readonly string[] {
@@ -119,7 +119,7 @@ function blockNote(pool: PoolReport, spans: readonly Span[], nodes: number): rea
 }
 
 /** The properties of the pool to suggest for an old subnet that no pool contains. */
-export interface Wanted {
+export interface SuggestedPool {
   readonly subnet: Prefix;
   /** The prefixes from which the suggested pool may allocate. Default: the whole subnet. */
   readonly space?: readonly Prefix[];
@@ -131,9 +131,12 @@ export interface Wanted {
 }
 
 /** The command that adds a pool whose blocks are small enough for every member. A pool's block size cannot be changed later. */
-export function poolAdvice({ members }: Pick<ClusterState, 'members'>, wanted: Wanted): string {
-  const { subnet, space = [subnet], gateway, isRouted } = wanted;
-  const spans = joined(space);
+export function poolAdvice(
+  { members }: Pick<ClusterState, 'members'>,
+  suggestion: SuggestedPool,
+): string {
+  const { subnet, space = [subnet], gateway, isRouted } = suggestion;
+  const spans = mergeToSpans(space);
   const [first, last] = [spans[0], spans.at(-1)];
   const ranges =
     first && last && spans.length > maxRanges ? [{ ...first, last: last.last }] : spans;
@@ -149,9 +152,9 @@ export function poolAdvice({ members }: Pick<ClusterState, 'members'>, wanted: W
     ...(isWhole ? [] : ranges.map((each) => `range=${formatSpan(each)}`)),
     ...(isRouted ? [] : ['routes=none']),
   ].join(',');
-  const fitted = parsePoolSpec(`name${spec}`);
+  const parsedPool = parsePoolSpec(`name${spec}`);
   const bits = Math.floor(Math.log2(Math.max(1, Number(size) / (members * blocksPerMember))));
   const length = bitsOf(subnet.family) - bits;
-  const block = fitted.ok && fitted.value.blockLength < length ? `,block=${length}` : '';
+  const block = parsedPool.ok && parsedPool.value.blockLength < length ? `,block=${length}` : '';
   return `\`hedgerow pool add NAME${spec}${block} --migrating\``;
 }

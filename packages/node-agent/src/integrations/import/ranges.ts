@@ -36,25 +36,25 @@ export interface Leases {
    * The allocated addresses: those of this node with host-local, and those of all nodes with whereabouts. `container`
    * is '' where the lease names none.
    */
-  readonly held: readonly Foreign[];
+  readonly entries: readonly Foreign[];
   /** whereabouts: the names of this network's IPPools. */
   readonly ipPools?: readonly string[];
   /** With whereabouts, the allocations in overlapping IPPools of other networks. `network` is the IPPool's name. */
-  readonly ofOthers?: readonly Foreign[];
+  readonly otherLeases?: readonly Foreign[];
   /** False if the lease directory, or the IPPool of a range, was not there to be read. */
   readonly isFound: boolean;
   /** The directory or file that was read; '' if none was named. */
-  readonly where: string;
+  readonly path: string;
   readonly notes: readonly string[];
 }
 
 /** Adds `count` to an address. */
-export function shifted({ family, value }: Address, count: bigint): Address {
+export function offsetAddress({ family, value }: Address, count: bigint): Address {
   return { family, value: value + count };
 }
 
 /** Returns the addresses that the old allocator can allocate from a range, as prefixes. */
-export function spaceOf({ first, last, excluded }: Range): readonly Prefix[] {
+export function allocatablePrefixes({ first, last, excluded }: Range): readonly Prefix[] {
   const span = { family: first.family, first: first.value, last: last.value };
   return prefixesOf(span).flatMap((part) => subtract(part, excluded));
 }

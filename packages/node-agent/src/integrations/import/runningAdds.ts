@@ -9,20 +9,20 @@ import { ok, type Result, refuse } from '@hedgerow/core';
 import { textOrEmpty } from '../../support/files.ts';
 
 /** How long to wait for a container runtime to notice a rewritten network file. */
-const reloadMs = 1_000;
+const reloadDelayMs = 1_000;
 const addTimeoutMs = 60_000;
 const pollIntervalMs = 100;
 
 /**
  * Waits one second, and then until every ADD that has begun by then has ended. It skips the calls of the IPAM plugin
- * named `ignoring`. Code: `busy`.
+ * named `ignoredPlugin`. Code: `busy`.
  */
-export async function untilAddsEnd(ignoring?: string): Promise<Result<void>> {
+export async function waitForRunningAdds(ignoredPlugin?: string): Promise<Result<void>> {
   const startMs = performance.now();
-  await sleep(reloadMs);
+  await sleep(reloadDelayMs);
   let waiting = runningAdds(
     readdirSync('/proc').filter((name) => /^\d+$/.test(name)),
-    ignoring,
+    ignoredPlugin,
   );
   while (waiting.length > 0) {
     if (performance.now() - startMs > addTimeoutMs) {
@@ -33,20 +33,23 @@ export async function untilAddsEnd(ignoring?: string): Promise<Result<void>> {
       );
     }
     await sleep(pollIntervalMs);
-    waiting = runningAdds(waiting, ignoring);
+    waiting = runningAdds(waiting, ignoredPlugin);
   }
   return ok(undefined);
 }
 
 /**
- * Selects the processes that are running a CNI ADD. Omits the plugin `ignoring`, and the main plugins that called it.
+ * Selects the processes that are running a CNI ADD. Omits the plugin `ignoredPlugin`, and the main plugins that called it.
  */
-function runningAdds(pids: readonly string[], ignoring: string | undefined): readonly string[] {
+function runningAdds(
+  pids: readonly string[],
+  ignoredPlugin: string | undefined,
+): readonly string[] {
   const adds = pids.filter((pid) =>
     textOrEmpty(`/proc/${pid}/environ`).split('\0').includes('CNI_COMMAND=ADD'),
   );
   const ignored = adds
-    .filter((pid) => textOrEmpty(`/proc/${pid}/comm`).trim() === ignoring)
+    .filter((pid) => textOrEmpty(`/proc/${pid}/comm`).trim() === ignoredPlugin)
     .flatMap((pid) => [pid, /^PPid:\s*(\d+)/m.exec(textOrEmpty(`/proc/${pid}/status`))?.[1]]);
   return adds.filter((pid) => !ignored.includes(pid));
 }

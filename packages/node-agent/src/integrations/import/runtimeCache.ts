@@ -9,7 +9,7 @@ import { formatAddress } from '@hedgerow/core/address';
 import { stickyNameOf } from '@hedgerow/core/internal/podNames';
 import * as z from 'zod';
 import { fileErrorText } from '../../support/fileErrorText.ts';
-import { cidrIn } from './goJson.ts';
+import { parseGoCidr } from './goJson.ts';
 import type { Foreign, Step } from './types.ts';
 
 /** The directories of cached CNI results: the first for containerd, CRI-O and Podman, and the second for Multus. */
@@ -19,12 +19,12 @@ const cacheDirs = ['/var/lib/cni/results', '/var/lib/cni/multus/results'];
  * Matches a configuration that uses host-local or whereabouts, also one that is invalid or quoted in another file. It
  * requires the colon after the key, so that a name such as `prototype-flannel` does not match.
  */
-export const oldAllocator: RegExp = /type(?=\W*:)\W{1,8}(whereabouts|host-local|flannel)/i;
+export const oldAllocatorPattern: RegExp = /type(?=\W*:)\W{1,8}(whereabouts|host-local|flannel)/i;
 
 const text = z.string().catch('');
 const listOf = <T>(item: z.ZodType<T>): z.ZodType<T[]> => z.array(item).catch([]);
 
-const cached = z.object({
+const cacheFileSchema = z.object({
   containerId: text,
   networkName: text,
   netns: text,
@@ -76,7 +76,7 @@ export function readRuntimeCache(folders: readonly string[] = cacheDirs): Runtim
 }
 
 function entryOf(folder: string, file: string): CacheEntry {
-  const { networkName, containerId, netns, config, cniArgs, result } = fieldsIn(
+  const { networkName, containerId, netns, config, cniArgs, result } = readCacheFile(
     `${folder}/${file}`,
   );
   const args = new Map(cniArgs);
@@ -90,23 +90,23 @@ function entryOf(folder: string, file: string): CacheEntry {
     config: Buffer.from(config, 'base64').toString(),
     pod: namespace && pod ? `${namespace}/${pod}` : pod,
     addresses: result.ips.flatMap(({ address }) => {
-      const read = cidrIn(address);
+      const read = parseGoCidr(address);
       return read === undefined ? [] : [formatAddress(read.address)];
     }),
   };
 }
 
-function fieldsIn(path: string): z.output<typeof cached> {
+function readCacheFile(path: string): z.output<typeof cacheFileSchema> {
   try {
-    return cached.parse(JSON.parse(readFileSync(path, 'utf8')));
+    return cacheFileSchema.parse(JSON.parse(readFileSync(path, 'utf8')));
   } catch {
-    return cached.parse({});
+    return cacheFileSchema.parse({});
   }
 }
 
 /** True unless the entry shows that another plugin allocated its addresses. */
 export function isOfOldAllocator({ config }: CacheEntry): boolean {
-  return config === '' || oldAllocator.test(config);
+  return config === '' || oldAllocatorPattern.test(config);
 }
 
 /** Lists the addresses that the old allocator allocated in a network, according to the runtime's cache. */
@@ -120,23 +120,26 @@ export function cachedLeases({ entries }: RuntimeCache, network: string): readon
 }
 
 /** Finds the cached CNI result of a lease's attachment in any network. The result includes that network's name. */
-export function entryFor({ byContainer }: RuntimeCache, each: Foreign): CacheEntry | undefined {
-  const ending = `-${each.container}-${each.interface}`;
-  const found = [...(byContainer.get(each.container) ?? []), ...(byContainer.get('') ?? [])]
-    .filter(({ file }) => file.endsWith(ending))
-    .filter(({ addresses }) => addresses.length === 0 || addresses.includes(each.address))
-    .map((entry) => ({ ...entry, network: entry.file.slice(0, -ending.length) }));
-  return found.find(({ network }) => network === each.network) ?? found[0];
+export function findCacheEntry(
+  { byContainer }: RuntimeCache,
+  lease: Foreign,
+): CacheEntry | undefined {
+  const suffix = `-${lease.container}-${lease.interface}`;
+  const found = [...(byContainer.get(lease.container) ?? []), ...(byContainer.get('') ?? [])]
+    .filter(({ file }) => file.endsWith(suffix))
+    .filter(({ addresses }) => addresses.length === 0 || addresses.includes(lease.address))
+    .map((entry) => ({ ...entry, network: entry.file.slice(0, -suffix.length) }));
+  return found.find(({ network }) => network === lease.network) ?? found[0];
 }
 
 /** Adds the pod's name for `addr ls`, and the sticky name that the plugin derives from it. */
 export function withPodName(
   cache: RuntimeCache,
-  each: Foreign,
+  lease: Foreign,
 ): Foreign & Pick<Step, 'stickyName'> {
-  const name = each.name || entryFor(cache, each)?.pod;
-  if (!name) return each;
-  const lasting = stickyNameOf(name);
-  if (lasting === undefined) return { ...each, name };
-  return { ...each, name, stickyName: `${lasting}:${each.interface}` };
+  const name = lease.name || findCacheEntry(cache, lease)?.pod;
+  if (!name) return lease;
+  const stableName = stickyNameOf(name);
+  if (stableName === undefined) return { ...lease, name };
+  return { ...lease, name, stickyName: `${stableName}:${lease.interface}` };
 }

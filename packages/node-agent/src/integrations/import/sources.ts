@@ -6,18 +6,18 @@ import { maxHeldAddresses } from '@hedgerow/core/internal/fence';
 import type { Allocator } from '../../allocator/index.ts';
 import { addressesOfHost } from '../../host/leaks/index.ts';
 import { fileErrorText } from '../../support/fileErrorText.ts';
-import { duplicatesHere } from './duplicates.ts';
-import { type ClusterState, rangesIn, readCluster } from './fence.ts';
+import { localDuplicates } from './duplicates.ts';
+import { type ClusterState, rangesByPool, readCluster } from './fence.ts';
 import type { Fields } from './goJson.ts';
-import { inspectMachine, locator, type Machine } from './machine.ts';
+import { createSandboxLocator, inspectMachine, type Machine } from './machine.ts';
 import { backupPath } from './networkFile.ts';
 import { type NewNetwork, newIpam } from './newIpam.ts';
 import { type OldNetwork, type ReadOptions, readLeases, readOldNetwork } from './oldNetwork.ts';
-import { otherNetworks, signsInFiles, signsInUse } from './otherNetworks.ts';
-import { isIn, planSteps } from './plan.ts';
+import { evidenceFromFiles, evidenceFromLeases, otherNetworks } from './otherNetworks.ts';
+import { isInPrefixes, planSteps } from './plan.ts';
 import type { Leases } from './ranges.ts';
-import { cachedLeases, entryFor, withPodName } from './runtimeCache.ts';
-import type { Plan, Site, Source, Step } from './types.ts';
+import { cachedLeases, findCacheEntry, withPodName } from './runtimeCache.ts';
+import type { ImportSite, Plan, Source, Step } from './types.ts';
 
 /** A network's file, and how to read it. */
 export interface CniNetwork {
@@ -30,26 +30,26 @@ export interface CniNetwork {
  * Returns a CNI network as the source of an import. Codes of its `plan`: `blind`, and those of `readOldNetwork`,
  * `readLeases`, `Allocator` and `callAgent`.
  */
-export function cniSource(site: Site, network: CniNetwork): Source {
+export function cniSource(site: ImportSite, network: CniNetwork): Source {
   return {
-    ranges: sharingOf(network.allocator),
+    ranges: rangeSharing(network.allocator),
     listsAllNodes: network.options.ippools !== undefined,
     plan: () => planNetwork(site, network),
-    remember({ isSwitched, manualStep }) {
+    saveUndoData({ isSwitched, manualStep }) {
       // Keep an existing backup. A file of several NetworkAttachmentDefinitions is imported once for each, and only the
       // first backup has them all unchanged.
       const hasBackup =
         isSwitched || (manualStep !== undefined && existsSync(backupPath(network.conf)));
-      return hasBackup ? ok(undefined) : keepOld(site, network.conf);
+      return hasBackup ? ok(undefined) : backUpFile(site, network.conf);
     },
   };
 }
 
-function sharingOf(allocator: CniNetwork['allocator']): Source['ranges'] {
+function rangeSharing(allocator: CniNetwork['allocator']): Source['ranges'] {
   return allocator === 'host-local' ? 'per-node' : 'shared';
 }
 
-async function planNetwork(site: Site, network: CniNetwork): Promise<Result<Plan>> {
+async function planNetwork(site: ImportSite, network: CniNetwork): Promise<Result<Plan>> {
   const { conf, options } = network;
   const read = readOldNetwork(conf, network.allocator, options);
   if (!read.ok) return read;
@@ -58,33 +58,39 @@ async function planNetwork(site: Site, network: CniNetwork): Promise<Result<Plan
   if (!allocator.ok) return allocator;
   const cluster = await readCluster(site);
   if (!cluster.ok) return cluster;
-  const made = newIpam(allocator.value, old, cluster.value);
-  if (!made.ok) return made;
+  const newNetwork = newIpam(allocator.value, old, cluster.value);
+  if (!newNetwork.ok) return newNetwork;
   // Read the interfaces before the leases. A starting container gets its lease first, so each address seen has a lease.
   const machine = await inspectMachine();
   if (!machine.ok) return machine;
   const leases = readLeases(old, options);
   if (!leases.ok) return leases;
-  const known = { allocator: allocator.value, cluster: cluster.value, machine: machine.value };
-  const found = planLeases(site, old, made.value, withCached(old, leases.value, known), known);
-  const { ipam, text, objections, notes } = made.value;
+  const context = { allocator: allocator.value, cluster: cluster.value, machine: machine.value };
+  const found = planLeases(
+    site,
+    old,
+    newNetwork.value,
+    withCachedLeases(old, leases.value, context),
+    context,
+  );
+  const { ipam, text, objections, notes } = newNetwork.value;
   const isCopy = old.file.isObject || options.name !== undefined;
   const manualStep = `Put the new contents of ${conf} into the NetworkAttachmentDefinition with kubectl`;
   return ok({
     ...found,
     exclusions: [],
     notes: [...notes, ...dataNotes(old, leases.value, machine.value)],
-    isSwitched: old.isDone,
+    isSwitched: old.isConverted,
     objections: [
-      ...(old.isDone ? [] : [...objections, ...withoutData(leases.value, known)]),
-      ...tooManyHeld(found.steps),
+      ...(old.isConverted ? [] : [...objections, ...missingDataObjections(leases.value, context)]),
+      ...excessHoldWarnings(found.steps),
     ],
-    ...(old.isDone ? {} : { file: { path: conf, text, ipam }, ...(isCopy && { manualStep }) }),
+    ...(old.isConverted ? {} : { file: { path: conf, text, ipam }, ...(isCopy && { manualStep }) }),
   });
 }
 
 /** What one run of `hedgerow import` has read about this node and its cluster. */
-interface Known {
+interface ImportContext {
   readonly allocator: Allocator;
   readonly cluster: ClusterState;
   readonly machine: Machine;
@@ -94,28 +100,35 @@ interface Known {
  * Adds the leases that are only in the runtime's cache and on no interface. An example is a DPDK pod that started after
  * the IPPools were dumped.
  */
-function withCached(old: OldNetwork, leases: Leases, { machine, allocator }: Known): Leases {
-  const locate = locator(machine, [], allocator);
+function withCachedLeases(
+  old: OldNetwork,
+  leases: Leases,
+  { machine, allocator }: ImportContext,
+): Leases {
+  const locate = createSandboxLocator(machine, [], allocator);
   const unlisted = cachedLeases(machine.cache, old.file.name).filter(
     (each) =>
-      isIn(old.subnets, each.address) &&
-      !machine.here.has(each.address) &&
+      isInPrefixes(old.subnets, each.address) &&
+      !machine.netnsByAddress.has(each.address) &&
       locate(each).sandboxes.length > 0 &&
-      !leases.held.some(
+      !leases.entries.some(
         ({ address, container }) => address === each.address && container === each.container,
       ),
   );
-  return { ...leases, held: [...leases.held, ...unlisted] };
+  return { ...leases, entries: [...leases.entries, ...unlisted] };
 }
 
 /**
  * Returns an objection if the IPPools were not given, and a sandbox exists whose address is neither in the runtime's
  * cache nor on an interface.
  */
-function withoutData({ where }: Leases, { machine, allocator }: Known): readonly string[] {
-  if (where !== '') return [];
+function missingDataObjections(
+  { path }: Leases,
+  { machine, allocator }: ImportContext,
+): readonly string[] {
+  if (path !== '') return [];
   const unknown = { address: '', network: '', container: '', interface: '' };
-  const [first] = locator(machine, [], allocator)(unknown).sandboxes;
+  const [first] = createSandboxLocator(machine, [], allocator)(unknown).sandboxes;
   return first === undefined
     ? []
     : [
@@ -124,37 +137,40 @@ function withoutData({ where }: Leases, { machine, allocator }: Known): readonly
 }
 
 function planLeases(
-  site: Site,
+  site: ImportSite,
   old: OldNetwork,
   { ipam, gateways }: NewNetwork,
   leases: Leases,
-  { allocator, cluster, machine }: Known,
+  { allocator, cluster, machine }: ImportContext,
 ): Pick<Plan, 'steps' | 'ranges' | 'names' | 'otherNetworks' | 'duplicates'> {
-  const locate = locator(machine, leases.held, allocator);
-  const duplicates = duplicatesHere(machine, leases.held, leases.ofOthers);
-  const { doubts, suspects } = doubtsAbout(old, leases, machine);
+  const locate = createSandboxLocator(machine, leases.entries, allocator);
+  const duplicates = localDuplicates(machine, leases.entries, leases.otherLeases);
+  const { doubts, suspects } = findDoubtfulLeases(old, leases, machine);
   const facts = {
     ...{ allocator, cluster, locate, duplicates, doubts, gateways },
-    here: machine.here,
+    netnsByAddress: machine.netnsByAddress,
     onHost: addressesOfHost().filter((address) => isAtRisk(old, ipam, address)),
     subnets: old.subnets,
     space: old.space,
     isInterleaved: old.source === 'whereabouts',
-    ...(old.isDone ? {} : { whyUnlisted: whyUnlisted(old, leases) }),
+    ...(old.isConverted ? {} : { whyUnlisted: whyUnlisted(old, leases) }),
   };
-  const ranges = rangesIn(cluster, old.space);
+  const ranges = rangesByPool(cluster, old.space);
   const names = [old.file.label, old.file.name, ...(leases.ipPools ?? [])];
-  const signs = [...signsInFiles(old.file), ...signsInUse(old, leases, machine, facts)];
-  const named = leases.held.map((each) => withPodName(machine.cache, each));
+  const evidence = [
+    ...evidenceFromFiles(old.file),
+    ...evidenceFromLeases(old, leases, machine, facts),
+  ];
+  const namedLeases = leases.entries.map((each) => withPodName(machine.cache, each));
   return {
-    steps: planSteps(facts, named),
+    steps: planSteps(facts, namedLeases),
     ranges,
     names,
     otherNetworks: otherNetworks(
       site,
       cluster,
-      { ranges, names, sharing: sharingOf(old.source) },
-      signs,
+      { ranges, names, sharing: rangeSharing(old.source) },
+      evidence,
     ),
     duplicates: [...duplicates.values(), ...suspects],
   };
@@ -165,19 +181,19 @@ function planLeases(
  * previous holder of an address. If the import trusted it, a late DEL or a GC for that holder would release the address
  * while another pod uses it.
  */
-function doubtsAbout(
+function findDoubtfulLeases(
   { source, file }: OldNetwork,
   leases: Leases,
-  { cache, here }: Machine,
+  { cache, netnsByAddress }: Machine,
 ): { doubts: ReadonlyMap<string, string>; suspects: readonly string[] } {
   const doubts = new Map<string, string>();
   const suspects: string[] = [];
   const isCached = cache.entries.some((entry) => entry.file.startsWith(`${file.name}-`));
-  for (const each of source === 'whereabouts' ? leases.held : []) {
+  for (const each of source === 'whereabouts' ? leases.entries : []) {
     const { address, name, container } = each;
-    const { network = file.name, file: entry } = entryFor(cache, each) ?? {};
+    const { network = file.name, file: entry } = findCacheEntry(cache, each) ?? {};
     if (network !== file.name) doubts.set(address, `its container is on network ${network}`);
-    if (entry !== undefined || !isCached || !here.has(address)) continue;
+    if (entry !== undefined || !isCached || !netnsByAddress.has(address)) continue;
     doubts.set(address, 'its container is unknown');
     suspects.push(
       `${address} may be a duplicate: it is in use here, but the IPPools list it for ${name || container}, which this host's runtime does not know`,
@@ -188,7 +204,7 @@ function doubtsAbout(
 
 function dataNotes(old: OldNetwork, leases: Leases, { cache }: Machine): readonly string[] {
   const isUncached =
-    old.source === 'whereabouts' && cache.entries.length === 0 && leases.held.length > 0;
+    old.source === 'whereabouts' && cache.entries.length === 0 && leases.entries.length > 0;
   return [
     ...leases.notes,
     ...(leases.isFound ? [] : [missingText(old, leases)]),
@@ -204,7 +220,7 @@ function dataNotes(old: OldNetwork, leases: Leases, { cache }: Machine): readonl
  * Returns an objection to the import if this node would have to fence too many addresses. One network namespace of an
  * unknown container can cause that, because it might use any address that the old allocator lists for any node.
  */
-function tooManyHeld(steps: readonly Step[]): readonly string[] {
+function excessHoldWarnings(steps: readonly Step[]): readonly string[] {
   const held = steps.filter(({ state }) => state === 'hold' || state === 'held');
   const paths = held.find(({ isUncertain }) => isUncertain)?.sandboxes?.map(({ path }) => path);
   if (held.length <= maxHeldAddresses || paths === undefined) return [];
@@ -220,7 +236,7 @@ function tooManyHeld(steps: readonly Step[]): readonly string[] {
 function isAtRisk(old: OldNetwork, ipam: Fields, address: string): boolean {
   if (gatewaysOf(old).includes(address)) return true;
   const excluded: readonly string[] = Array.isArray(ipam['exclude']) ? ipam['exclude'] : [];
-  return !isIn(excluded.map(prefixOf), address);
+  return !isInPrefixes(excluded.map(prefixOf), address);
 }
 
 /** The gateways of the old network's containers. */
@@ -228,24 +244,24 @@ export function gatewaysOf({ sets }: OldNetwork): readonly string[] {
   return sets.flat().flatMap(({ gateway }) => (gateway ? [formatAddress(gateway)] : []));
 }
 
-function missingText({ source }: OldNetwork, { where }: Leases): string {
-  if (source === 'host-local') return `the lease directory ${where} does not exist`;
-  return where === '' ? '--ippools was not given' : `${where} has no IPPool for this network`;
+function missingText({ source }: OldNetwork, { path }: Leases): string {
+  if (source === 'host-local') return `the lease directory ${path} does not exist`;
+  return path === '' ? '--ippools was not given' : `${path} has no IPPool for this network`;
 }
 
 function whyUnlisted(old: OldNetwork, leases: Leases): string {
-  const cause = leases.isFound ? `${leases.where} does not list it` : missingText(old, leases);
-  const todo =
+  const cause = leases.isFound ? `${leases.path} does not list it` : missingText(old, leases);
+  const advice =
     old.source === 'host-local'
       ? 'Check the network\'s "name" and "dataDir"'
       : 'Pass the current output of "kubectl get ippools.whereabouts.cni.cncf.io -A -o json" as --ippools';
-  return `${cause}. ${todo}, or add --partly to fence the address while it is in use`;
+  return `${cause}. ${advice}, or add --partly to fence the address while it is in use`;
 }
 
 /** Copies the network's file for `--undo` and later runs. Codes: `io`, `install`. */
-function keepOld({ placeFile }: Site, path: string): Result<void> {
+function backUpFile({ installFile }: ImportSite, path: string): Result<void> {
   try {
-    return placeFile(backupPath(path), readFileSync(path), statSync(path).mode & 0o777);
+    return installFile(backupPath(path), readFileSync(path), statSync(path).mode & 0o777);
   } catch (error) {
     return refuse('io', `Cannot copy ${path}: ${fileErrorText(error)}. Nothing was changed.`);
   }

@@ -15,17 +15,17 @@ import { recordSandboxes } from '../../host/leaks/index.ts';
 import { fileErrorText } from '../../support/fileErrorText.ts';
 import {
   type ClusterState,
-  heldHere,
+  currentRunPaths,
+  locallyHeldAddresses,
   migrate,
   migrationOf,
-  placeOf,
+  ownMigrationStage,
   readCluster,
-  stageIn,
 } from './fence.ts';
 import { recordImport } from './otherNetworks.ts';
 import { isOwner } from './plan.ts';
-import { untilAddsEnd } from './runningAdds.ts';
-import type { Plan, Site, Source, Step } from './types.ts';
+import { waitForRunningAdds } from './runningAdds.ts';
+import type { ImportSite, Plan, Source, Step } from './types.ts';
 
 /** What an import did. */
 export interface Outcome extends Plan {
@@ -41,38 +41,45 @@ export interface Outcome extends Plan {
  * Carries out an import. If the plan has objections, the network's file stays unchanged. Codes: `busy`, and those of
  * `source.plan` and `migrate`.
  */
-export async function takeOver(site: Site, source: Source, plan: Plan): Promise<Result<Outcome>> {
+export async function takeOver(
+  site: ImportSite,
+  source: Source,
+  plan: Plan,
+): Promise<Result<Outcome>> {
   const before = await readCluster(site);
   if (!before.ok) return before;
-  const begun = await migrate(site, beginSteps(source, plan, before.value));
-  const recorded = begun.ok && !plan.isSwitched ? recordImport(site, plan, false) : begun;
-  const remembered = recorded.ok ? source.remember(plan) : recorded;
+  const beginResult = await migrate(site, beginSteps(source, plan, before.value));
+  const recorded =
+    beginResult.ok && !plan.isSwitched ? recordImport(site, plan, false) : beginResult;
+  const remembered = recorded.ok ? source.saveUndoData(plan) : recorded;
   if (!remembered.ok) return remembered;
   const fenced = await readCluster(site);
   if (!fenced.ok) return fenced;
   await requestBlocks(site, plan);
   const switched = await switchFile(site, source, plan);
   if (!switched.ok) return switched;
-  const secured = await secure(site, source, fenced.value);
-  if (!secured.ok) return secured;
-  const steps = secured.value;
+  const adopted = await adoptLiveAddresses(site, source, fenced.value);
+  if (!adopted.ok) return adopted;
+  const steps = adopted.value;
   const isStopped = plan.objections.length === 0 && plan.manualStep === undefined;
-  const held = await holdAll(site, steps, fenced.value);
+  const held = await holdAddresses(site, steps, fenced.value);
   const stopped = held.ok && isStopped ? recordImport(site, plan, true) : held;
   if (!stopped.ok) return stopped;
   const isComplete = isStopped && (plan.otherNetworks ?? []).length === 0;
-  const open = plan.ranges.map(({ pool }) => pool).filter((pool) => stageIn(fenced.value, pool));
+  const open = plan.ranges
+    .map(({ pool }) => pool)
+    .filter((pool) => ownMigrationStage(fenced.value, pool));
   const ended = open.filter((pool) => {
-    const isOurs = isComplete && stageIn(before.value, pool) === undefined;
-    return isOurs && isOnlyUser(source, steps, fenced.value, pool);
+    const wasBegunHere = isComplete && ownMigrationStage(before.value, pool) === undefined;
+    return wasBegunHere && isSingleMachine(source, steps, fenced.value, pool);
   });
   const reported = await migrate(site, [
     ...(isComplete ? importedSteps(source, plan, open) : []),
     ...ended.map((pool) => ({ pool, step: 'end' as const })),
   ]);
   if (!reported.ok) return reported;
-  const left = open.filter((pool) => !ended.includes(pool));
-  return ok({ ...plan, steps, isComplete, fenced: left, ended });
+  const stillFenced = open.filter((pool) => !ended.includes(pool));
+  return ok({ ...plan, steps, isComplete, fenced: stillFenced, ended });
 }
 
 /**
@@ -85,7 +92,7 @@ function beginSteps(source: Source, plan: Plan, cluster: ClusterState): readonly
   const isPartial = source.ranges !== 'shared';
   return plan.ranges
     .filter(({ pool }) => {
-      const stage = stageIn(cluster, pool);
+      const stage = ownMigrationStage(cluster, pool);
       return !plan.isSwitched || (stage !== undefined && (stage !== 'imported' || hasOthers));
     })
     .map(({ pool, range }) => ({ pool, step: 'begin', range, isPartial, isImport: true }));
@@ -94,56 +101,57 @@ function beginSteps(source: Source, plan: Plan, cluster: ClusterState): readonly
 /**
  * Requests blocks from other nodes before the network switches to Hedgerow, to shorten the time without an allocator.
  */
-async function requestBlocks(site: Site, { steps }: Plan): Promise<void> {
+async function requestBlocks(site: ImportSite, { steps }: Plan): Promise<void> {
   const allocator = site.allocatorOf('import');
   const wanted = steps.filter(({ state }) => state === 'adopt').map(({ address }) => address);
   if (allocator.ok) await allocator.value.prepare(wanted);
 }
 
-async function switchFile(site: Site, source: Source, plan: Plan): Promise<Result<void>> {
+async function switchFile(site: ImportSite, source: Source, plan: Plan): Promise<Result<void>> {
   const { file, objections } = plan;
   if (file !== undefined && objections.length === 0) {
     const mode = (statSync(file.path, { throwIfNoEntry: false })?.mode ?? 0o644) & 0o777;
-    const written = site.placeFile(file.path, Buffer.from(file.text), mode);
+    const written = site.installFile(file.path, Buffer.from(file.text), mode);
     if (!written.ok) return written;
   }
-  return source.ranges === 'unknown' ? ok(undefined) : untilAddsEnd('hedgerow-ipam');
+  return source.ranges === 'unknown' ? ok(undefined) : waitForRunningAdds('hedgerow-ipam');
 }
 
 /**
  * Turns the addresses of running containers into allocations where it can. The returned steps mark every other address
  * in use as one to hold.
  */
-async function secure(
-  site: Site,
+async function adoptLiveAddresses(
+  site: ImportSite,
   source: Source,
   cluster: ClusterState,
 ): Promise<Result<readonly Step[]>> {
-  const late = await source.plan();
-  if (!late.ok) return late;
+  const planBefore = await source.plan();
+  if (!planBefore.ok) return planBefore;
   // Touch existing allocations only while this node is still importing. After that, the plugin manages them.
-  const isImporting = ({ pool = '' }: Step): boolean => stageIn(cluster, pool) === 'importing';
-  const wanted = late.value.steps.filter((step) =>
+  const isImporting = ({ pool = '' }: Step): boolean =>
+    ownMigrationStage(cluster, pool) === 'importing';
+  const wanted = planBefore.value.steps.filter((step) =>
     step.state === 'adopt'
       ? step.from === undefined
       : step.state === 'adopted' && isImporting(step),
   );
   await adopt(site, wanted);
-  const last = await source.plan();
-  if (!last.ok) return last;
+  const planAfter = await source.plan();
+  if (!planAfter.ok) return planAfter;
   const isNew = (address: string): boolean =>
     wanted.some((step) => step.address === address && step.state === 'adopt');
   // If a container may have ended, its address is fenced instead of allocated, because no DEL would release it.
   const isEnded = ({ state, isUncertain }: Step): boolean =>
     state === 'gone' || (isUncertain === true && state !== 'adopted');
-  const seen = new Set(last.value.steps.map(({ address }) => address));
+  const seen = new Set(planAfter.value.steps.map(({ address }) => address));
   releaseEnded(site, [
-    ...last.value.steps.filter(
+    ...planAfter.value.steps.filter(
       (step) => isEnded(step) && (isImporting(step) || isNew(step.address)),
     ),
     ...wanted.filter(({ address }) => !seen.has(address)),
   ]);
-  return ok(last.value.steps.map((step) => finalStep(step, isNew(step.address))));
+  return ok(planAfter.value.steps.map((step) => finalStep(step, isNew(step.address))));
 }
 
 function finalStep(step: Step, isNew: boolean): Step {
@@ -159,20 +167,20 @@ function finalStep(step: Step, isNew: boolean): Step {
  * Holds the addresses that are in use without an allocation, and releases the held addresses of Docker containers that
  * have ended.
  */
-async function holdAll(
-  site: Site,
+async function holdAddresses(
+  site: ImportSite,
   steps: readonly Step[],
   cluster: ClusterState,
 ): Promise<Result<void>> {
-  const place = placeOf(site);
-  if (!place.ok) return place;
-  const hidden = steps.filter(
+  const runPaths = currentRunPaths(site);
+  if (!runPaths.ok) return runPaths;
+  const sandboxOnly = steps.filter(
     ({ state, sandboxes }) => sandboxes && ['hold', 'held'].includes(state),
   );
   try {
-    for (const [address, group] of Map.groupBy(hidden, (step) => step.address))
+    for (const [address, group] of Map.groupBy(sandboxOnly, (step) => step.address))
       recordSandboxes(
-        place.value,
+        runPaths.value,
         address,
         group.flatMap(({ sandboxes = [] }) => sandboxes),
       );
@@ -185,7 +193,7 @@ async function holdAll(
       Map.groupBy(chosen, ({ pool = '' }) => pool),
       ([pool, group]) => ({ pool, step, held: group.map(({ address }) => address) }),
     );
-  const held = heldHere(cluster);
+  const held = locallyHeldAddresses(cluster);
   const ended = steps.filter(
     (each) => each.state === 'gone' && each.network === 'docker' && held.has(each.address),
   );
@@ -213,7 +221,7 @@ function importedSteps(
 }
 
 /** True for a single machine: the cluster has no other member, and whereabouts lists no address on another machine. */
-function isOnlyUser(
+function isSingleMachine(
   source: Source,
   steps: readonly Step[],
   cluster: ClusterState,
@@ -232,7 +240,7 @@ function isOnlyUser(
  * addresses of an attachment or none. The caller plans the import again to learn the outcome, and holds the addresses
  * that got no allocation. Addresses from an earlier run are requested again, in case that run was killed midway.
  */
-async function adopt({ allocatorOf }: Site, steps: readonly Step[]): Promise<void> {
+async function adopt({ allocatorOf }: ImportSite, steps: readonly Step[]): Promise<void> {
   const groups = Map.groupBy(
     steps,
     (step) => `${step.network}/${step.container}:${step.interface}`,
@@ -254,7 +262,7 @@ async function adopt({ allocatorOf }: Site, steps: readonly Step[]): Promise<voi
 }
 
 /** Releases the allocations of containers that ended just before their import, because no DEL will come for them. */
-function releaseEnded({ allocatorOf }: Site, steps: readonly Step[]): void {
+function releaseEnded({ allocatorOf }: ImportSite, steps: readonly Step[]): void {
   for (const step of steps) {
     const allocator = allocatorOf(step.network);
     if (!allocator.ok) continue;

@@ -74,7 +74,7 @@ export interface Plan {
 }
 
 /** The node on which an import runs, with the operations that the import needs there. */
-export interface Site {
+export interface ImportSite {
   readonly runDir: string;
   readonly stateDir: string;
   /** Networks that the operator has confirmed not to allocate in the fenced range. */
@@ -82,7 +82,7 @@ export interface Site {
   /** Opens an allocator for a network. It may allocate fenced addresses. */
   readonly allocatorOf: (network: string) => Result<Allocator>;
   /** Replaces a file atomically. */
-  readonly placeFile: (path: string, contents: Uint8Array, mode: number) => Result<void>;
+  readonly installFile: (path: string, contents: Uint8Array, mode: number) => Result<void>;
 }
 
 /** One network of another allocator. */
@@ -99,5 +99,5 @@ export interface Source {
   /** Reads the present state and changes nothing. */
   plan(): Promise<Result<Plan>>;
   /** Stores what `--undo` and later runs need. It is called before the network switches to Hedgerow. */
-  remember(plan: Plan): Result<void>;
+  saveUndoData(plan: Plan): Result<void>;
 }

@@ -15,22 +15,22 @@ import { rememberedRanges } from './dockerSource.ts';
 import { readText } from './documents.ts';
 import {
   type ClusterState,
-  heldHere,
+  locallyHeldAddresses,
   migrate,
   migrationOf,
-  rangesIn,
+  ownMigrationStage,
+  rangesByPool,
   readCluster,
-  stageIn,
 } from './fence.ts';
-import { hostLocalFolder, ownerFile } from './hostLocal.ts';
-import { inspectMachine, locator } from './machine.ts';
+import { hostLocalFolder, leaseFileText } from './hostLocal.ts';
+import { createSandboxLocator, inspectMachine } from './machine.ts';
 import { backupPath } from './networkFile.ts';
 import { type OldNetwork, readLeases, readOldNetwork } from './oldNetwork.ts';
-import { forgetImport } from './otherNetworks.ts';
-import { isIn } from './plan.ts';
-import { untilAddsEnd } from './runningAdds.ts';
+import { removeImportRecord } from './otherNetworks.ts';
+import { isInPrefixes } from './plan.ts';
+import { waitForRunningAdds } from './runningAdds.ts';
 import { type CniNetwork, gatewaysOf } from './sources.ts';
-import type { Foreign, PoolRange, Site } from './types.ts';
+import type { Foreign, ImportSite, PoolRange } from './types.ts';
 
 /**
  * The result of `import --undo`. The second member of the union is the shape that earlier releases print with `--json`,
@@ -60,42 +60,45 @@ export interface UndoOptions {
  * of `readOldNetwork`, `readLeases` and `migrate`.
  */
 export async function undoNetwork(
-  site: Site,
+  site: ImportSite,
   network: CniNetwork,
   { shouldApply, isForced }: UndoOptions,
 ): Promise<Result<WayBack>> {
   const read = readOldNetwork(network.conf, network.allocator, network.options);
   if (!read.ok) return read;
   const old = read.value;
-  const alone = old.isDone ? checkOnlyChange(network.conf) : ok(undefined);
-  if (!alone.ok) return alone;
+  const singleImport = old.isConverted ? checkSingleImport(network.conf) : ok(undefined);
+  if (!singleImport.ok) return singleImport;
   const cluster = await readCluster(site);
   if (!cluster.ok) return cluster;
   const ranges = returnedRanges(old, cluster.value).filter(
-    ({ pool }) => old.isDone || stageIn(cluster.value, pool) === 'importing',
+    ({ pool }) => old.isConverted || ownMigrationStage(cluster.value, pool) === 'importing',
   );
   const isShared = old.source === 'whereabouts';
   if (shouldApply) {
     const fenced = await migrate(site, undoSteps(cluster.value, ranges, { isShared, isForced }));
-    const forgotten = fenced.ok ? forgetImport(site, old.file.label) : fenced;
-    if (!forgotten.ok) return forgotten;
+    const recordRemoved = fenced.ok ? removeImportRecord(site, old.file.label) : fenced;
+    if (!recordRemoved.ok) return recordRemoved;
   }
-  if (!old.isDone) return ok({ held: [], notes: [`${network.conf} already uses ${old.source}`] });
-  const quiet = shouldApply ? await untilAddsEnd() : ok(undefined);
-  const way = quiet.ok ? wayBack(site, old) : quiet;
-  if (!way.ok) return way;
-  const { held } = way.value;
-  const isKnown = isShared && ranges.every(({ pool }) => isFirstAndOpen(cluster.value, pool));
+  if (!old.isConverted)
+    return ok({ held: [], notes: [`${network.conf} already uses ${old.source}`] });
+  const addsEnded = shouldApply ? await waitForRunningAdds() : ok(undefined);
+  const undoResult = addsEnded.ok ? planUndo(site, old) : addsEnded;
+  if (!undoResult.ok) return undoResult;
+  const { held } = undoResult.value;
+  const isKnown = isShared && ranges.every(({ pool }) => isFirstMigrationOpen(cluster.value, pool));
   const checked =
     isShared && !isKnown ? checkListed(old, network, held, cluster.value) : ok(undefined);
   if (!checked.ok) return checked;
-  if (!shouldApply) return way;
-  const filled = isShared ? ok(undefined) : await fillHostLocal(site, old, held);
-  if (!filled.ok) return filled;
-  const cleaned = old.file.isObject ? makeAppliable(site, backupPath(network.conf)) : ok(undefined);
+  if (!shouldApply) return undoResult;
+  const leasesWritten = isShared ? ok(undefined) : await writeHostLocalLeases(site, old, held);
+  if (!leasesWritten.ok) return leasesWritten;
+  const cleaned = old.file.isObject
+    ? stripServerFields(site, backupPath(network.conf))
+    : ok(undefined);
   if (!cleaned.ok) return cleaned;
   const restored = restore(network.conf);
-  return restored.ok ? way : restored;
+  return restored.ok ? undoResult : restored;
 }
 
 /**
@@ -103,7 +106,7 @@ export async function undoNetwork(
  * `unknown`, `io`, and those of the migration steps.
  */
 export async function undoDocker(
-  site: Site,
+  site: ImportSite,
   name: string,
   { shouldApply, isForced }: UndoOptions,
 ): Promise<Result<WayBack>> {
@@ -115,20 +118,20 @@ export async function undoDocker(
   if (!cluster.ok) return cluster;
   const steps = undoSteps(cluster.value, ranges.value, { isShared: true, isForced });
   const fenced = await migrate(site, shouldApply ? steps : []);
-  const forgotten = fenced.ok && shouldApply ? forgetImport(site, name) : fenced;
-  const allocator = forgotten.ok ? site.allocatorOf('docker') : forgotten;
+  const recordRemoved = fenced.ok && shouldApply ? removeImportRecord(site, name) : fenced;
+  const allocator = recordRemoved.ok ? site.allocatorOf('docker') : recordRemoved;
   if (!allocator.ok) return allocator;
   const listed = allocator.value.list();
   if (!listed.ok) return listed;
   const space = ranges.value.flatMap(({ range }) => range.map(prefixOf));
-  const inside = listed.value.filter(({ address }) => isIn(space, address));
+  const inside = listed.value.filter(({ address }) => isInPrefixes(space, address));
   const own = inside.filter(({ attachment }) => !attachment.interface.startsWith('import.'));
   if (own.length > 0) {
     const addresses = own.map(({ address }) => address).join(', ');
-    const todo = 'Remove those containers, then run this command again';
+    const advice = 'Remove those containers, then run this command again';
     return refuse(
       'unlisted',
-      `Hedgerow allocated ${addresses}, which Docker's allocator would not know. ${todo}.`,
+      `Hedgerow allocated ${addresses}, which Docker's allocator would not know. ${advice}.`,
     );
   }
   for (const { attachment, address } of shouldApply ? inside : []) {
@@ -150,7 +153,7 @@ export async function undoDocker(
  * True while the pool's first migration is open. Until that migration ends, Hedgerow's only allocations in a range that
  * nodes share are imported ones, which the old allocator already knows.
  */
-function isFirstAndOpen(cluster: ClusterState, pool: string): boolean {
+function isFirstMigrationOpen(cluster: ClusterState, pool: string): boolean {
   const migration = migrationOf(cluster, pool);
   return migration?.state === 'open' && migration.generation === 1;
 }
@@ -161,9 +164,9 @@ function isFirstAndOpen(cluster: ClusterState, pool: string): boolean {
  */
 function returnedRanges(old: OldNetwork, cluster: ClusterState): readonly PoolRange[] {
   const gateways = old.sets.flat().flatMap(({ gateway }) => (gateway ? [single(gateway)] : []));
-  const plain = rangesIn(cluster, old.space);
-  if (plain.every(({ pool }) => isFirstAndOpen(cluster, pool))) return plain;
-  return rangesIn(cluster, mergePrefixes([...old.space, ...gateways]));
+  const baseRanges = rangesByPool(cluster, old.space);
+  if (baseRanges.every(({ pool }) => isFirstMigrationOpen(cluster, pool))) return baseRanges;
+  return rangesByPool(cluster, mergePrefixes([...old.space, ...gateways]));
 }
 
 function undoSteps(
@@ -172,7 +175,7 @@ function undoSteps(
   { isShared, isForced }: { readonly isShared: boolean; readonly isForced: boolean },
 ): readonly MigrationStep[] {
   return ranges.map(({ pool, range }) => {
-    const force = isForced || (isShared && isFirstAndOpen(cluster, pool));
+    const force = isForced || (isShared && isFirstMigrationOpen(cluster, pool));
     return { pool, step: 'undo', range, force };
   });
 }
@@ -180,7 +183,7 @@ function undoSteps(
 /**
  * Lists the allocations that an undo returns to the old allocator, with a note for each one outside the old subnets.
  */
-function wayBack(site: Site, old: OldNetwork): Result<WayBack> {
+function planUndo(site: ImportSite, old: OldNetwork): Result<WayBack> {
   const network = old.file.name;
   const allocator = site.allocatorOf(network);
   const listed = allocator.ok ? allocator.value.list() : allocator;
@@ -189,17 +192,20 @@ function wayBack(site: Site, old: OldNetwork): Result<WayBack> {
   const gateways = gatewaysOf(old);
   const onGateway = all.find(({ address }) => gateways.includes(address));
   if (onGateway !== undefined) {
-    const has = `Container ${onGateway.container} has ${onGateway.address}, the gateway of the old network`;
-    return refuse('outside', `${has}. Remove that container, then run this command again.`);
+    const conflictText = `Container ${onGateway.container} has ${onGateway.address}, the gateway of the old network`;
+    return refuse(
+      'outside',
+      `${conflictText}. Remove that container, then run this command again.`,
+    );
   }
   const notes = all
-    .filter(({ address }) => !isIn(old.subnets, address))
+    .filter(({ address }) => !isInPrefixes(old.subnets, address))
     .map(
       ({ address }) =>
         `${address} is outside the old subnets: Hedgerow keeps it allocated until its container ends`,
     );
   if (old.file.isObject) notes.push('apply the restored NetworkAttachmentDefinition with kubectl');
-  const held = all.filter(({ address }) => isIn(old.subnets, address));
+  const held = all.filter(({ address }) => isInPrefixes(old.subnets, address));
   return ok({
     held,
     notes,
@@ -219,13 +225,15 @@ function checkListed(
 ): Result<void> {
   const leases = readLeases(old, options);
   if (!leases.ok) return leases;
-  const owners = new Map(leases.value.held.map(({ address, container }) => [address, container]));
+  const owners = new Map(
+    leases.value.entries.map(({ address, container }) => [address, container]),
+  );
   const missing = [
     ...held
       .filter(({ address, container }) => owners.get(address) !== container)
       .map(({ address }) => address),
-    ...[...heldHere(cluster)].filter((address) => !owners.has(address)),
-  ].filter((address) => isIn(old.space, address));
+    ...[...locallyHeldAddresses(cluster)].filter((address) => !owners.has(address)),
+  ].filter((address) => isInPrefixes(old.space, address));
   if (missing.length === 0) return ok(undefined);
   return refuse(
     'unlisted',
@@ -235,8 +243,8 @@ function checkListed(
 }
 
 /** Writes a lease for each allocation, and removes the leases of containers that have ended. */
-async function fillHostLocal(
-  site: Site,
+async function writeHostLocalLeases(
+  site: ImportSite,
   old: OldNetwork,
   held: readonly Foreign[],
 ): Promise<Result<void>> {
@@ -246,12 +254,12 @@ async function fillHostLocal(
   if (!allocator.ok) return allocator;
   const before = readLeases(old);
   if (!before.ok) return before;
-  const { here } = machine.value;
-  const locate = locator(machine.value, before.value.held, allocator.value);
+  const { netnsByAddress } = machine.value;
+  const locate = createSandboxLocator(machine.value, before.value.entries, allocator.value);
   const folder = hostLocalFolder(old.file);
-  const leased = new Set([...before.value.held, ...held].map(({ address }) => address));
-  const unleased = [...here.keys()]
-    .filter((address) => isIn(old.space, address) && !leased.has(address))
+  const leased = new Set([...before.value.entries, ...held].map(({ address }) => address));
+  const unleased = [...netnsByAddress.keys()]
+    .filter((address) => isInPrefixes(old.space, address) && !leased.has(address))
     .map((address) => ({
       address,
       network: old.file.name,
@@ -260,11 +268,11 @@ async function fillHostLocal(
     }));
   try {
     mkdirDurably(folder, 0o755);
-    for (const each of before.value.held)
-      if (!here.has(each.address) && locate(each).sandboxes.length === 0)
+    for (const each of before.value.entries)
+      if (!netnsByAddress.has(each.address) && locate(each).sandboxes.length === 0)
         removeDurably(join(folder, each.address));
     for (const each of [...held, ...unleased])
-      writeDurably(join(folder, each.address), ownerFile(each), 0o644);
+      writeDurably(join(folder, each.address), leaseFileText(each), 0o644);
     return ok(undefined);
   } catch (error) {
     return refuse('io', `Cannot write to ${folder}: ${fileErrorText(error)}.`);
@@ -275,7 +283,7 @@ async function fillHostLocal(
  * Refuses to restore a file from which other networks were imported too. They would return to their old allocator
  * without a fence.
  */
-function checkOnlyChange(conf: string): Result<void> {
+function checkSingleImport(conf: string): Result<void> {
   const [now, before] = [conf, backupPath(conf)].map((path) => readText(path, 'network file'));
   const count = (text: typeof now): number =>
     text?.ok ? text.value.split('hedgerow-ipam').length : 1;
@@ -291,12 +299,12 @@ function checkOnlyChange(conf: string): Result<void> {
  * Removes the fields that the API server sets from the saved Kubernetes objects. The operator has applied newer objects
  * since, so the server would refuse the saved ones as outdated.
  */
-function makeAppliable({ placeFile }: Site, path: string): Result<void> {
+function stripServerFields({ installFile }: ImportSite, path: string): Result<void> {
   const text = readText(path, 'network file');
   if (!text.ok) return text;
   const cleaned = withoutServerFields(text.value);
   if (cleaned === text.value) return ok(undefined);
-  return placeFile(path, Buffer.from(cleaned), statSync(path).mode & 0o777);
+  return installFile(path, Buffer.from(cleaned), statSync(path).mode & 0o777);
 }
 
 function restore(conf: string): Result<void> {

@@ -17,20 +17,20 @@ import * as z from 'zod';
 import { single } from '../../support/addresses.ts';
 import { parseJson, readText } from './documents.ts';
 import {
-  addressIn,
   badFile,
   cidr,
-  cidrIn,
+  emptyAsAbsent,
   type Fields,
   goObject,
   optionalAddress,
-  readAs,
+  parseGoAddress,
+  parseGoCidr,
+  parseWithSchema,
   routeList,
-  textAs,
-  unlessEmpty,
+  stringSchema,
 } from './goJson.ts';
 import type { NetworkFile } from './networkFile.ts';
-import { type Range, type Settings, shifted } from './ranges.ts';
+import { offsetAddress, type Range, type Settings } from './ranges.ts';
 
 /** The paths of whereabouts' global configuration, its "flat file". whereabouts reads the first that exists. */
 const flatFiles = ['/etc/kubernetes', '/etc', '/host/etc'].map(
@@ -38,29 +38,29 @@ const flatFiles = ['/etc/kubernetes', '/etc', '/host/etc'].map(
 );
 
 /** Keys about whereabouts' own storage, locks and logs. They do not affect what a container gets. */
-const operational = [
+const operationalKeys = [
   ...['datastore', 'kubernetes', 'log_file', 'log_level', 'reconciler_cron_expression'],
   ...['leader_lease_duration', 'leader_renew_deadline', 'leader_retry_period', 'sleep_for_race'],
   ...['etcd_host', 'etcd_username', 'etcd_password', 'etcd_key_file', 'etcd_cert_file'],
   ...['etcd_ca_cert_file', 'enable_overlapping_ranges'],
 ];
 
-const span = textAs(spanIn, 'a CIDR or FIRST-LAST/LENGTH');
+const span = stringSchema(parseRange, 'a CIDR or FIRST-LAST/LENGTH');
 
 const bounds = {
   range_start: optionalAddress,
   range_end: optionalAddress,
-  exclude: z.array(textAs(excludedIn, 'a CIDR or an IP address')).optional(),
+  exclude: z.array(stringSchema(parseExclusion, 'a CIDR or an IP address')).optional(),
 };
 
 const texts = z.array(z.string()).optional();
 
-const section = goObject({
-  ...Object.fromEntries(operational.map((key) => [key, z.unknown().optional()])),
+const ipamSchema = goObject({
+  ...Object.fromEntries(operationalKeys.map((key) => [key, z.unknown().optional()])),
   ...bounds,
   type: z.string().optional(),
   name: z.string().optional(),
-  range: unlessEmpty(span),
+  range: emptyAsAbsent(span),
   ipRanges: z.array(goObject({ ...bounds, range: span })).optional(),
   gateway: optionalAddress,
   routes: routeList.optional(),
@@ -77,8 +77,8 @@ const section = goObject({
   node_slice_size: z.string().optional(),
 });
 
-type Section = z.output<typeof section>;
-type Written = NonNullable<Section['ipRanges']>[number];
+type Section = z.output<typeof ipamSchema>;
+type RawRange = NonNullable<Section['ipRanges']>[number];
 
 /** How whereabouts names the IPPools of a network. */
 export interface PoolNaming {
@@ -93,33 +93,33 @@ export function whereaboutsSettings(
   file: Pick<NetworkFile, 'path' | 'ipam' | 'main'>,
 ): Result<Settings & { readonly naming: PoolNaming }> {
   const notes: string[] = [];
-  const own = readAs(section, file.ipam, file.path, 'ipam');
+  const own = parseWithSchema(ipamSchema, file.ipam, file.path, 'ipam');
   const merged = own.ok ? withFlatFile(file.path, own.value, notes) : own;
   if (!merged.ok) return merged;
   const all = merged.value;
   const { range, ipRanges = [], routes = [], dns = {}, addresses = [] } = all;
-  const written = [...(range === undefined ? [] : [{ ...all, range }]), ...ipRanges];
-  if (written.length === 0) return badFile(file.path, 'ipam has no "range" or "ipRanges"');
-  const small = written.find((each) => sizeOf(each.range.subnet) < 4n);
-  if (small !== undefined)
+  const rawRanges = [...(range === undefined ? [] : [{ ...all, range }]), ...ipRanges];
+  if (rawRanges.length === 0) return badFile(file.path, 'ipam has no "range" or "ipRanges"');
+  const tooSmallRange = rawRanges.find((each) => sizeOf(each.range.subnet) < 4n);
+  if (tooSmallRange !== undefined)
     return badFile(
-      own.ok ? fileOf(small, own.value, file.path) : file.path,
-      `range ${formatPrefix(small.range.subnet)} is too small for whereabouts`,
+      own.ok ? fileOf(tooSmallRange, own.value, file.path) : file.path,
+      `range ${formatPrefix(tooSmallRange.range.subnet)} is too small for whereabouts`,
     );
   const naming = { network: all.network_name ?? '', isSliced: Boolean(all.node_slice_size) };
-  const sets = written.map((each) => {
+  const sets = rawRanges.map((each) => {
     const { subnet } = each.range;
     const gateway = gatewayOf(subnet, all.gateway, file.main);
     return [{ ...rangeOf(naming.isSliced ? { range: { subnet } } : each, notes), gateway }];
   });
-  notes.push(...unusedIn(all, written));
+  notes.push(...ignoredSettingNotes(all, rawRanges));
   return ok({ sets, routes, dns, statics: addresses, notes, naming });
 }
 
-function unusedIn(all: Section, written: readonly Written[]): readonly string[] {
-  const loose = Object.keys(bounds).filter((key) => all.range === undefined && key in all);
-  const own = operational.filter((key) => key in all);
-  const notes = loose.map(
+function ignoredSettingNotes(all: Section, rawRanges: readonly RawRange[]): readonly string[] {
+  const ignoredKeys = Object.keys(bounds).filter((key) => all.range === undefined && key in all);
+  const own = operationalKeys.filter((key) => key in all);
+  const notes = ignoredKeys.map(
     (key) => `ipam.${key} is not carried over: whereabouts ignores it without ipam.range`,
   );
   if (own.length > 0)
@@ -133,13 +133,13 @@ function unusedIn(all: Section, written: readonly Written[]): readonly string[] 
     notes.push(
       'node_slice_size is not carried over, because hosts own blocks of the pool. Neither are range_start, range_end and exclude, which whereabouts ignores beside it',
     );
-  if (written.some(({ range }) => all.gateway && all.gateway.family !== range.subnet.family))
+  if (rawRanges.some(({ range }) => all.gateway && all.gateway.family !== range.subnet.family))
     notes.push('ipam.gateway is carried over for addresses of its own family only');
   return notes;
 }
 
 /** The file that a range is written in. */
-function fileOf({ range }: Written, own: Section, conf: string): string {
+function fileOf({ range }: RawRange, own: Section, conf: string): string {
   const isOwn = [own, ...(own.ipRanges ?? [])].some((each) => each.range === range);
   return (isOwn ? undefined : flatFileOf(own)) ?? conf;
 }
@@ -159,14 +159,14 @@ function withFlatFile(conf: string, own: Section, notes: string[]): Result<Secti
       `${conf}: whereabouts' flat file (configuration_path) ${text.error.message}`,
     );
   const json = parseJson(path, text.value);
-  const flat = json.ok ? readAs(section, json.value, path, '') : json;
-  if (!flat.ok) return flat;
+  const flatConfig = json.ok ? parseWithSchema(ipamSchema, json.value, path, '') : json;
+  if (!flatConfig.ok) return flatConfig;
   notes.push(`settings from ${path} are copied: later changes of that file have no effect`);
-  const dns = { ...flat.value.dns, ...filled(own.dns ?? {}) };
-  return ok({ ...flat.value, ...filled(own), dns });
+  const dns = { ...flatConfig.value.dns, ...nonEmptyFields(own.dns ?? {}) };
+  return ok({ ...flatConfig.value, ...nonEmptyFields(own), dns });
 }
 
-function filled<T extends object>(fields: T): Partial<T> {
+function nonEmptyFields<T extends object>(fields: T): Partial<T> {
   const set = Object.entries(fields).filter(
     ([, value]) => value !== undefined && value.length !== 0,
   );
@@ -174,26 +174,30 @@ function filled<T extends object>(fields: T): Partial<T> {
 }
 
 /** Returns the containers' gateway. If whereabouts names none, a bridge that is a gateway takes the first address. */
-function gatewayOf(subnet: Prefix, named: Address | undefined, main: Fields): Address | undefined {
-  if (named?.family === subnet.family) return named;
+function gatewayOf(
+  subnet: Prefix,
+  configured: Address | undefined,
+  main: Fields,
+): Address | undefined {
+  if (configured?.family === subnet.family) return configured;
   const isGateway = Object.entries(main).some(
     ([key, value]) => /^is(Default)?Gateway$/i.test(key) && value === true,
   );
-  return main['type'] === 'bridge' && isGateway ? shifted(subnet, 1n) : undefined;
+  return main['type'] === 'bridge' && isGateway ? offsetAddress(subnet, 1n) : undefined;
 }
 
 /**
  * Computes a range as whereabouts does: it ignores a bound outside the usable addresses, and an end before the start.
  */
 function rangeOf(
-  { range, range_start, range_end, exclude = [] }: Written,
+  { range, range_start, range_end, exclude = [] }: RawRange,
   notes: string[],
 ): Omit<Range, 'gateway'> {
   const { subnet } = range;
-  const top = shifted(lastAddress(subnet), -1n);
-  const within = (bound: Address | undefined, from: Address): Address | undefined => {
+  const lastUsable = offsetAddress(lastAddress(subnet), -1n);
+  const validBound = (bound: Address | undefined, from: Address): Address | undefined => {
     if (bound === undefined) return undefined;
-    if (contains(subnet, bound) && bound.value >= from.value && bound.value <= top.value)
+    if (contains(subnet, bound) && bound.value >= from.value && bound.value <= lastUsable.value)
       return bound;
     notes.push(
       `the bound ${formatAddress(bound)} of range ${formatPrefix(subnet)} is not carried over: whereabouts ignores it`,
@@ -204,27 +208,32 @@ function rangeOf(
     notes.push(
       'range_start and range_end are not carried over: whereabouts ignores them beside a range FIRST-LAST',
     );
-  const bottom = shifted(subnet, 1n);
-  const first = within(range.first ?? range_start, bottom) ?? bottom;
-  return { subnet, first, last: within(range.last ?? range_end, first) ?? top, excluded: exclude };
+  const firstUsable = offsetAddress(subnet, 1n);
+  const first = validBound(range.first ?? range_start, firstUsable) ?? firstUsable;
+  return {
+    subnet,
+    first,
+    last: validBound(range.last ?? range_end, first) ?? lastUsable,
+    excluded: exclude,
+  };
 }
 
 /**
  * Parses a `range` of whereabouts. `192.0.2.5-192.0.2.9/24` includes its bounds, and `192.0.2.5/24` only identifies the
  * subnet.
  */
-function spanIn(text: string): { subnet: Prefix; first?: Address; last?: Address } | undefined {
+function parseRange(text: string): { subnet: Prefix; first?: Address; last?: Address } | undefined {
   const dash = text.indexOf('-');
-  const end = cidrIn(text.slice(dash + 1));
+  const end = parseGoCidr(text.slice(dash + 1));
   if (end === undefined) return undefined;
   if (dash < 0) return { subnet: end.prefix };
-  const first = addressIn(text.slice(0, dash));
+  const first = parseGoAddress(text.slice(0, dash));
   return first && contains(end.prefix, first)
     ? { subnet: end.prefix, first, last: end.address }
     : undefined;
 }
 
-function excludedIn(text: string): Prefix | undefined {
-  const address = addressIn(text);
-  return address === undefined ? cidrIn(text)?.prefix : single(address);
+function parseExclusion(text: string): Prefix | undefined {
+  const address = parseGoAddress(text);
+  return address === undefined ? parseGoCidr(text)?.prefix : single(address);
 }

@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { fileErrorText } from '../../support/fileErrorText.ts';
-import { type Access, type Exchange, exchange, type Reply } from './exchange.ts';
+import { type ApiAccess, type Exchange, exchange, type Reply } from './exchange.ts';
 
 /** Where every pod finds its service account. */
 const accountDir = '/var/run/secrets/kubernetes.io/serviceaccount';
@@ -80,7 +80,7 @@ export function openKubernetes(
   return ok(createClient(first.value.namespace, account, signal, { ...defaultTiming, ...timing }));
 }
 
-type Account = Access & { readonly namespace: string };
+type Account = ApiAccess & { readonly namespace: string };
 
 function readAccount(
   env: Readonly<Record<string, string | undefined>>,
@@ -107,17 +107,17 @@ function createClient(
   namespace: string,
   account: () => Result<Account>,
   signal: AbortSignal,
-  { headersMs, totalMs, patienceMs, watchMs, backoffMs: firstMs }: typeof defaultTiming,
+  { headersMs, totalMs, patienceMs, watchMs, backoffMs: firstDelayMs }: typeof defaultTiming,
 ): KubernetesClient {
   let notBeforeMs = 0;
-  const send = async (what: Omit<Exchange, 'headersMs' | 'signal'>): Promise<Result<Reply>> => {
+  const send = async (options: Omit<Exchange, 'headersMs' | 'signal'>): Promise<Result<Reply>> => {
     const waitMs = Math.ceil(notBeforeMs - performance.now());
     if (waitMs > patienceMs)
       return refuse('kubernetes-busy', 'The Kubernetes API is overloaded and asked for a pause.');
     if (waitMs > 0) await pause(waitMs, signal);
     const access = account();
     if (!access.ok) return access;
-    const reply = await exchange(access.value, { ...what, headersMs, signal });
+    const reply = await exchange(access.value, { ...options, headersMs, signal });
     if (reply.ok)
       notBeforeMs = Math.max(notBeforeMs, performance.now() + retryAfterMs(reply.value));
     return reply;
@@ -128,9 +128,9 @@ function createClient(
       const deadlineMs = performance.now() + patienceMs;
       for (let failures = 1; ; failures += 1) {
         const reply = await send({ method, path, body, totalMs });
-        const waitMs = backoffMs(Math.min(failures, 4), firstMs);
-        const isLate = Math.max(performance.now() + waitMs, notBeforeMs) > deadlineMs;
-        if (isLate || signal.aborted || !mayRepeat(method, reply))
+        const waitMs = backoffMs(Math.min(failures, 4), firstDelayMs);
+        const isPastDeadline = Math.max(performance.now() + waitMs, notBeforeMs) > deadlineMs;
+        if (isPastDeadline || signal.aborted || !mayRetry(method, reply))
           return reply.ok ? readReply<T>(reply.value, path) : reply;
         await pause(waitMs, signal);
       }
@@ -149,7 +149,7 @@ function createClient(
 }
 
 /** True if a retry is safe. After 429 the server did nothing; any other failed write may still have taken effect. */
-function mayRepeat(method: string, reply: Result<Reply>): boolean {
+function mayRetry(method: string, reply: Result<Reply>): boolean {
   if (!reply.ok) return method === 'GET' && reply.error.code === 'kubernetes-down';
   return reply.value.status === 429 || (method === 'GET' && reply.value.status >= 500);
 }
@@ -164,7 +164,7 @@ function retryAfterMs({ status, retryAfter = '' }: Reply): number {
 
 function readReply<T>(reply: Reply, path: string): Result<T> {
   if (reply.status < 200 || reply.status >= 300) return refusalOf(reply, path);
-  const answer = objectIn(reply.text);
+  const answer = parseObject(reply.text);
   if (answer !== undefined) return ok(answer as T);
   return refuse(
     'kubernetes',
@@ -176,12 +176,12 @@ function readReply<T>(reply: Reply, path: string): Result<T> {
  * Turns an error response into a refusal. The body may be plain text, from a proxy or from API Priority and Fairness.
  */
 function refusalOf({ status, text }: Reply, path: string): Result<never> {
-  const why = objectIn(text)?.message ?? (text.trim().slice(0, 200) || path);
+  const why = parseObject(text)?.message ?? (text.trim().slice(0, 200) || path);
   const sentence = `Kubernetes refused (${status}): ${why}`.replace(/\.?$/, '.');
   return refuse(codes[status] ?? 'kubernetes', sentence);
 }
 
-function objectIn(text: string): { readonly message?: unknown } | undefined {
+function parseObject(text: string): { readonly message?: unknown } | undefined {
   try {
     const value = JSON.parse(text);
     return typeof value === 'object' && value !== null ? value : undefined;
@@ -191,11 +191,11 @@ function objectIn(text: string): { readonly message?: unknown } | undefined {
 }
 
 /**
- * Returns the pause before a retry. It doubles with each consecutive failure, up to 32 times `firstMs`. Up to half is
+ * Returns the pause before a retry. It doubles with each consecutive failure, up to 32 times `firstDelayMs`. Up to half is
  * subtracted at random, so that clients do not retry together.
  */
-export function backoffMs(failures: number, firstMs: number): number {
-  return firstMs * Math.min(2 ** (failures - 1), 32) * (1 - Math.random() / 2);
+export function backoffMs(failures: number, firstDelayMs: number): number {
+  return firstDelayMs * Math.min(2 ** (failures - 1), 32) * (1 - Math.random() / 2);
 }
 
 /** Sleeps for `ms`, or until the signal aborts. */

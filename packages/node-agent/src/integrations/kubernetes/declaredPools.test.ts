@@ -1,7 +1,7 @@
 import { must } from '@hedgerow/core';
 import { parsePoolSpec, parseProperties, withProperties } from '@hedgerow/core/pool';
 import { expect, test } from 'vitest';
-import { planPools, unrevertedPools } from './declaredPools.ts';
+import { planPools, unrevertedPoolWarnings } from './declaredPools.ts';
 
 const lan = 'lan=192.0.2.0/24';
 const existing = (spec: string) => ({ exclude: [], ...must(parsePoolSpec(spec)) });
@@ -59,7 +59,9 @@ test('a rollback of the declared pools leaves a new pool in place, with a warnin
   const now = [lan, green, 'byhand=10.9.0.0/16'].map(existing);
   const before = new Map([...applied(lan), ['green', green]]);
   expect(must(planPools([lan], before, now))).toEqual([]);
-  expect(unrevertedPools([lan], before, now)).toEqual([expect.stringMatching(/green .* stays/)]);
+  expect(unrevertedPoolWarnings([lan], before, now)).toEqual([
+    expect.stringMatching(/green .* stays/),
+  ]);
 });
 
 test("a rollback of a declared pool's growth reverts its properties, but keeps ranges and exclusions in the added space", () => {
@@ -70,7 +72,9 @@ test("a rollback of a declared pool's growth reverts its properties, but keeps r
   const pool = must(parsePoolSpec(wide));
   const properties = must(parseProperties(pool, step?.changes ?? []));
   expect(withProperties(pool, properties)).toEqual(must(parsePoolSpec(limits)));
-  expect(unrevertedPools([lan], applied(lan), [grown]).join()).toContain('stays 192.0.2.0/23');
+  expect(unrevertedPoolWarnings([lan], applied(lan), [grown]).join()).toContain(
+    'stays 192.0.2.0/23',
+  );
 });
 
 test.each([

@@ -20,7 +20,7 @@ export interface PoolStep {
   readonly isWider?: true;
 }
 
-type Existing = Pick<
+type ExistingPool = Pick<
   PoolReport,
   'name' | 'prefix' | 'blockLength' | 'subnet' | 'exclude' | 'grownFrom' | 'range' | 'disabled'
 >;
@@ -33,7 +33,7 @@ type Existing = Pick<
 export function planPools(
   specs: readonly string[],
   applied: ReadonlyMap<string, string>,
-  existing: readonly Existing[],
+  existing: readonly ExistingPool[],
 ): Result<readonly PoolStep[]> {
   const declared: PoolStep[] = [];
   for (const spec of specs) {
@@ -42,38 +42,42 @@ export function planPools(
     declared.push({ spec, pool: pool.value });
   }
   const problem = existing
-    .map((now) => fixedProblem(now, declared))
+    .map((current) => fixedPropertyProblem(current, declared))
     .find((text) => text !== undefined);
   if (problem !== undefined) return refuse('pool-fixed', `${problem} No pool was changed.`);
   const undeclared = existing
     .filter(({ name }) => !declared.some(({ pool }) => pool.name === name))
     .map(({ name, prefix, blockLength, subnet }) => ({ name, prefix, blockLength, subnet }));
-  const sound = checkPools([...undeclared, ...declared.map(({ pool }) => pool)]);
-  if (!sound.ok) return sound;
+  const validated = checkPools([...undeclared, ...declared.map(({ pool }) => pool)]);
+  if (!validated.ok) return validated;
   return ok(
     declared.flatMap((step) => {
-      const now = existing.find(({ name }) => name === step.pool.name);
+      const current = existing.find(({ name }) => name === step.pool.name);
       const last = applied.get(step.pool.name);
-      if (now === undefined) return step;
+      if (current === undefined) return step;
       if (last === step.spec) return [];
       const before = parsePoolSpec(last ?? '');
       // Search the text for `disabled=`: `disabled=false` sets no field, but must still undo `hedgerow pool disable`.
-      const isEnabled = now.disabled === true && /,\s*disabled\s*=/i.test(step.spec);
+      const isEnabled = current.disabled === true && /,\s*disabled\s*=/i.test(step.spec);
       const former = {
-        ...(before.ok && revertible(before.value, step.pool)),
-        ...(isEnabled && { disabled: now.disabled }),
+        ...(before.ok && revertibleProperties(before.value, step.pool)),
+        ...(isEnabled && { disabled: current.disabled }),
       };
-      const changes = changesOf(step.pool, former, now);
-      return { ...step, changes, ...(isWider(step.pool, now) ? { isWider: true as const } : {}) };
+      const changes = changesOf(step.pool, former, current);
+      return {
+        ...step,
+        changes,
+        ...(isWider(step.pool, current) ? { isWider: true as const } : {}),
+      };
     }),
   );
 }
 
 /** A warning for each pool that stays although it is no longer declared, or stays wider than declared. */
-export function unrevertedPools(
+export function unrevertedPoolWarnings(
   specs: readonly string[],
   applied: ReadonlyMap<string, string>,
-  existing: readonly Existing[],
+  existing: readonly ExistingPool[],
 ): readonly string[] {
   const declared = specs
     .map((spec) => parsePoolSpec(spec))
@@ -93,45 +97,48 @@ export function unrevertedPools(
  * name the prefix from before the pool grew, but a pool never shrinks. In that case, `range` and the exclusions in the
  * added space must stay, because they protect hosts there.
  */
-function revertible(last: Pool, pool: Pool): Partial<Pool> {
+function revertibleProperties(last: Pool, pool: Pool): Partial<Pool> {
   if (!isWider(last, pool)) return last;
   const { range: _, exclude = [], ...rest } = last;
   const inside = exclude.filter((each) => covers(prefixOf(pool.prefix), prefixOf(each)));
   return { ...rest, ...(inside.length > 0 && { exclude: inside }) };
 }
 
-function fixedProblem(now: Existing, declared: readonly PoolStep[]): string | undefined {
-  const { pool, spec = '' } = declared.find((step) => step.pool.name === now.name) ?? {};
+function fixedPropertyProblem(
+  current: ExistingPool,
+  declared: readonly PoolStep[],
+): string | undefined {
+  const { pool, spec = '' } = declared.find((step) => step.pool.name === current.name) ?? {};
   if (pool === undefined) return undefined;
-  const fixed = [
+  const immutableSettings = [
     [
       'block size',
-      `/${now.blockLength}`,
-      `/${(specifiesBlockLength(spec) ? pool : now).blockLength}`,
+      `/${current.blockLength}`,
+      `/${(specifiesBlockLength(spec) ? pool : current).blockLength}`,
     ],
-    ['subnet', now.subnet, pool.subnet],
+    ['subnet', current.subnet, pool.subnet],
   ];
-  const [what, from, to] = fixed.find(([, one, other]) => one !== other) ?? [];
-  if (what === undefined) return prefixProblem(now, pool);
+  const [property, from, to] = immutableSettings.find(([, one, other]) => one !== other) ?? [];
+  if (property === undefined) return prefixProblem(current, pool);
   return (
-    `The ${what} of pool ${now.name} cannot change from ${from} to ${to}, because allocated blocks and running pods depend on it. ` +
+    `The ${property} of pool ${current.name} cannot change from ${from} to ${to}, because allocated blocks and running pods depend on it. ` +
     'Restore it, and add a pool with another name instead.'
   );
 }
 
-function isWider({ prefix }: Pool, now: Pick<Existing, 'prefix'>): boolean {
-  return prefix !== now.prefix && covers(prefixOf(prefix), prefixOf(now.prefix));
+function isWider({ prefix }: Pool, current: Pick<ExistingPool, 'prefix'>): boolean {
+  return prefix !== current.prefix && covers(prefixOf(prefix), prefixOf(current.prefix));
 }
 
-function prefixProblem(now: Existing, pool: Pool): string | undefined {
-  const { name, prefix } = now;
+function prefixProblem(current: ExistingPool, pool: Pool): string | undefined {
+  const { name, prefix } = current;
   if (pool.prefix === prefix) return undefined;
-  if (isWider(pool, now)) {
+  if (isWider(pool, current)) {
     // A pool grows a moment before its new `range`, `static` and `exclude` apply. Accept these together with growth
     // only if `disabled` or an existing range prevents allocation in the added space during that moment.
-    const isHeld = now.disabled === true || now.range !== undefined;
+    const isRestricted = current.disabled === true || current.range !== undefined;
     const excludesNew = pool.exclude?.some((each) => !covers(prefixOf(prefix), prefixOf(each)));
-    if (isHeld || !(excludesNew || pool.range || pool.static)) return undefined;
+    if (isRestricted || !(excludesNew || pool.range || pool.static)) return undefined;
     return (
       `Pool ${name} would allocate any address of ${pool.prefix} before its range, static and exclude apply there. ` +
       `Apply it with the prefix ${prefix} and disabled=true first, and then as it is now.`
@@ -139,16 +146,16 @@ function prefixProblem(now: Existing, pool: Pool): string | undefined {
   }
   // Accept a prefix that the pool had before it grew. The configuration still declares that prefix after
   // `hedgerow pool grow`, or after it was reverted to an earlier version.
-  if (now.grownFrom?.includes(pool.prefix)) return undefined;
+  if (current.grownFrom?.includes(pool.prefix)) return undefined;
   return (
     `The prefix of pool ${name} cannot change from ${prefix} to ${pool.prefix}: a pool can only grow to a prefix that contains it. ` +
     'Restore it, and add a pool with another name instead.'
   );
 }
 
-function changesOf(pool: Pool, before: Partial<Pool>, now: Existing): readonly string[] {
+function changesOf(pool: Pool, before: Partial<Pool>, current: ExistingPool): readonly string[] {
   const dropped = (before.exclude ?? []).map(prefixOf);
-  const keptExclusions = now.exclude.flatMap((prefix) => subtract(prefixOf(prefix), dropped));
+  const keptExclusions = current.exclude.flatMap((prefix) => subtract(prefixOf(prefix), dropped));
   const exclude = mergePrefixes([...keptExclusions, ...(pool.exclude ?? []).map(prefixOf)]).map(
     formatPrefix,
   );

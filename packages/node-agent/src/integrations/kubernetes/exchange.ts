@@ -2,7 +2,7 @@
 import { ok, type Result, refuse } from '@hedgerow/core';
 
 /** The API server and the credentials for it. */
-export interface Access {
+export interface ApiAccess {
   readonly host: string;
   readonly port: number;
   readonly ca: string;
@@ -41,7 +41,7 @@ const keepAliveMs = 15_000;
  * Code: `kubernetes-down`.
  */
 export function exchange(
-  { host, port, ca, token }: Access,
+  { host, port, ca, token }: ApiAccess,
   { method, path, body, headersMs, totalMs, signal, stream }: Exchange,
 ): Promise<Result<Reply>> {
   // Load the module on demand, because importing TLS would slow the start of every command.
@@ -52,8 +52,8 @@ export function exchange(
   return new Promise((resolve) => {
     const call = request({ host, port, ca, method, path, headers, signal, agent: false });
     const finish = (result: Result<Reply>): void => {
-      clearTimeout(untilHeaders);
-      clearTimeout(untilEnd);
+      clearTimeout(headersTimer);
+      clearTimeout(totalTimer);
       resolve(result);
       call.destroy();
     };
@@ -61,14 +61,14 @@ export function exchange(
       finish(
         refuse('kubernetes-down', `Request to the Kubernetes API at ${host} failed: ${message}.`),
       );
-    const deadline = (what: string, ms: number): NodeJS.Timeout =>
-      setTimeout(fail, ms, { message: `${what} within ${ms / 1000} s` });
-    const untilHeaders = deadline('no answer', headersMs);
-    const untilEnd = deadline('the response did not end', totalMs);
+    const deadline = (failure: string, ms: number): NodeJS.Timeout =>
+      setTimeout(fail, ms, { message: `${failure} within ${ms / 1000} s` });
+    const headersTimer = deadline('no answer', headersMs);
+    const totalTimer = deadline('the response did not end', totalMs);
     call.on('socket', (socket) => socket.setKeepAlive(true, keepAliveMs));
     call.on('error', fail);
     call.on('response', (response) => {
-      clearTimeout(untilHeaders);
+      clearTimeout(headersTimer);
       const status = response.statusCode ?? 0;
       const reader = status === 200 ? stream : undefined;
       let text = '';

@@ -1,5 +1,5 @@
 export { type KubernetesClient, openKubernetes, pause } from './client.ts';
-export { type PoolStep, planPools, unrevertedPools } from './declaredPools.ts';
+export { type PoolStep, planPools, unrevertedPoolWarnings } from './declaredPools.ts';
 export { type NodeFacts, type Nodes, problemCondition, readNodes, watchNodes } from './nodes.ts';
 export {
   hasReadyManager,
@@ -14,7 +14,7 @@ export {
   openSecret,
   readSecret,
   type Secret,
+  secretValue,
   updateSecret,
-  valueIn,
   writeValue,
 } from './secrets.ts';

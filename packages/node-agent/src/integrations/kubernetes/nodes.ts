@@ -18,7 +18,7 @@ export interface NodeFacts {
   /** The Node's condition `HedgerowProblem`. */
   readonly problem?: Condition | undefined;
   /** The Node has the taint `node.kubernetes.io/out-of-service`, which asserts that the machine is off. */
-  readonly isOut: boolean;
+  readonly isOutOfService: boolean;
   /** The Node has the annotation `hedgerow.dev/leave`, which asks its member to leave. */
   readonly isLeaving: boolean;
 }
@@ -68,12 +68,12 @@ type Event =
     };
 
 /** The Nodes, and the version from which a watch continues. */
-interface Listed {
+interface NodeCache {
   readonly nodes: Map<string, NodeFacts>;
   version: string;
 }
 
-const outTaint = 'node.kubernetes.io/out-of-service';
+const outOfServiceTaint = 'node.kubernetes.io/out-of-service';
 /** Karpenter never cordons, and the cluster autoscaler only with a flag. The last taint is Karpenter's before its version 1. */
 const drainTaints: ReadonlySet<string> = new Set([
   'ToBeDeletedByClusterAutoscaler',
@@ -85,11 +85,11 @@ const leaveAnnotation = 'hedgerow.dev/leave';
 /** Nodes per page of a list. Each takes from a few hundred to a few thousand bytes. */
 const pageSize = 200;
 /** A watch that lasted this long resets the backoff. */
-const steadyMs = 30_000;
+const backoffResetMs = 30_000;
 /**
  * The failures after which a watch resumes from its last resource version. Listing all Nodes again would only add load.
  */
-const resumable: readonly string[] = ['kubernetes-down', 'kubernetes-busy'];
+const resumableCodes: readonly string[] = ['kubernetes-down', 'kubernetes-busy'];
 
 interface WatchOptions {
   /** The first pause of the backoff. */
@@ -109,34 +109,34 @@ export function watchNodes(
   onProblem: (problem: string) => void,
   { firstPauseMs = 1_000, onChange }: WatchOptions = {},
 ): () => Nodes | undefined {
-  let listed: Listed | undefined;
+  let listed: NodeCache | undefined;
   let current: Nodes | undefined;
-  void follow();
+  void watchLoop();
   return () => current;
 
-  async function follow(): Promise<void> {
+  async function watchLoop(): Promise<void> {
     let [attempts, lastProblem] = [0, ''];
     while (!signal.aborted) {
       const startMs = performance.now();
       const ended = await attempt();
       if (!ended.ok) current = undefined;
       if (signal.aborted) return;
-      if (!ended.ok && !resumable.includes(ended.error.code)) listed = undefined;
+      if (!ended.ok && !resumableCodes.includes(ended.error.code)) listed = undefined;
       const problem = ended.ok || ended.error.code === 'expired' ? '' : ended.error.message;
       if (problem !== '' && problem !== lastProblem) onProblem(problem);
       lastProblem = problem;
-      const isSteady = listed !== undefined && performance.now() - startMs >= steadyMs;
+      const isSteady = listed !== undefined && performance.now() - startMs >= backoffResetMs;
       attempts = isSteady ? 1 : attempts + 1;
       await pause(backoffMs(attempts, firstPauseMs), signal);
     }
   }
 
   async function attempt(): Promise<Result<void>> {
-    const from = listed === undefined ? await listNodes(client) : ok(listed);
-    if (!from.ok) return from;
-    listed = from.value;
+    const initial = listed === undefined ? await listNodes(client) : ok(listed);
+    if (!initial.ok) return initial;
+    listed = initial.value;
     return watchFrom(client, listed, (isCurrent) => {
-      current = isCurrent ? from.value.nodes : undefined;
+      current = isCurrent ? initial.value.nodes : undefined;
       onChange?.();
     });
   }
@@ -145,11 +145,11 @@ export function watchNodes(
 /** Applies the events of one watch: https://kubernetes.io/docs/reference/using-api/api-concepts/ */
 async function watchFrom(
   client: KubernetesClient,
-  listed: Listed,
+  listed: NodeCache,
   setCurrent: (isCurrent: boolean) => void,
 ): Promise<Result<void>> {
   let failure: Result<never> | undefined;
-  const take = ({ type, object }: Event): void => {
+  const applyEvent = ({ type, object }: Event): void => {
     if (type === 'ERROR') {
       setCurrent(false);
       const code = object.code === 410 ? 'expired' : 'kubernetes';
@@ -158,7 +158,7 @@ async function watchFrom(
     }
     const before = listed.nodes.get(object.metadata.name);
     if (type === 'DELETED') listed.nodes.delete(object.metadata.name);
-    if (type === 'ADDED' || type === 'MODIFIED') note(listed.nodes, object);
+    if (type === 'ADDED' || type === 'MODIFIED') storeNode(listed.nodes, object);
     listed.version = object.metadata.resourceVersion;
     const after = listed.nodes.get(object.metadata.name);
     if (after?.isDraining !== before?.isDraining || after?.isCordoned !== before?.isCordoned)
@@ -166,7 +166,7 @@ async function watchFrom(
   };
   const version = encodeURIComponent(listed.version);
   const path = `/api/v1/nodes?watch=1&allowWatchBookmarks=true&resourceVersion=${version}`;
-  const ended = await client.watch(path, take, () => setCurrent(true));
+  const ended = await client.watch(path, applyEvent, () => setCurrent(true));
   return failure ?? ended;
 }
 
@@ -176,7 +176,7 @@ export async function readNodes(client: KubernetesClient): Promise<Result<Nodes>
   return listed.ok ? ok(listed.value.nodes) : listed;
 }
 
-async function listNodes(client: KubernetesClient): Promise<Result<Listed>> {
+async function listNodes(client: KubernetesClient): Promise<Result<NodeCache>> {
   const nodes = new Map<string, NodeFacts>();
   for (let next = ''; ; ) {
     const path = `/api/v1/nodes?limit=${pageSize}&continue=${encodeURIComponent(next)}`;
@@ -185,7 +185,7 @@ async function listNodes(client: KubernetesClient): Promise<Result<Listed>> {
     const { items, metadata } = page.value;
     if (!metadata || !Array.isArray(items) || !items.every((each) => each?.metadata))
       return refuse('kubernetes', 'The Kubernetes response to /api/v1/nodes is not a Node list.');
-    for (const each of items) note(nodes, each);
+    for (const each of items) storeNode(nodes, each);
     next = metadata.continue ?? '';
     if (next === '') return ok({ nodes, version: metadata.resourceVersion });
   }
@@ -195,19 +195,19 @@ function isWithoutNetwork({ type, status, message = '' }: Condition): boolean {
   return type === 'Ready' && status === 'False' && message.includes('NetworkReady=false');
 }
 
-function note(nodes: Listed['nodes'], { metadata, spec, status }: NodeObject): void {
+function storeNode(nodes: NodeCache['nodes'], { metadata, spec, status }: NodeObject): void {
   const isTainted = spec?.taints?.some(({ key }) => drainTaints.has(key)) ?? false;
-  const isGoing = isTainted || Boolean(metadata.deletionTimestamp);
-  const isCordoned = spec?.unschedulable === true && !isGoing;
+  const isBeingRemoved = isTainted || Boolean(metadata.deletionTimestamp);
+  const isCordoned = spec?.unschedulable === true && !isBeingRemoved;
   nodes.set(metadata.name, {
     uid: metadata.uid ?? metadata.name,
     machineId: status?.nodeInfo?.machineID ?? '',
     address: status?.addresses?.find(({ type }) => type === 'InternalIP')?.address,
-    isDraining: isGoing || isCordoned,
+    isDraining: isBeingRemoved || isCordoned,
     ...(isCordoned && { isCordoned }),
     problem: status?.conditions?.find(({ type }) => type === problemCondition),
     ...(status?.conditions?.some(isWithoutNetwork) && { lacksNetwork: true }),
-    isOut: spec?.taints?.some(({ key }) => key === outTaint) ?? false,
+    isOutOfService: spec?.taints?.some(({ key }) => key === outOfServiceTaint) ?? false,
     isLeaving: metadata.annotations?.[leaveAnnotation] === 'true',
   });
 }

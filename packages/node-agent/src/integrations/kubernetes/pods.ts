@@ -68,7 +68,10 @@ export interface Pods {
 /** Multus lists the addresses of a pod's further networks here. */
 const networkStatus = 'k8s.v1.cni.cncf.io/network-status';
 const pageSize = 200;
-const notPods = refuse('kubernetes', 'The Kubernetes response to /api/v1/pods is not a pod list.');
+const notPodListRefusal = refuse(
+  'kubernetes',
+  'The Kubernetes response to /api/v1/pods is not a pod list.',
+);
 
 /**
  * Lists the addresses of all pods, except pods that have finished or use the host's network. Codes: those of
@@ -90,31 +93,31 @@ export async function readPods(client: KubernetesClient): Promise<Result<Pods>> 
     const query = `limit=${pageSize}${next && `&continue=${encodeURIComponent(next)}`}`;
     const page = await client.request<PodList>('GET', `/api/v1/pods?${query}`);
     if (!page.ok) return page;
-    if (!Array.isArray(page.value.items)) return notPods;
+    if (!Array.isArray(page.value.items)) return notPodListRefusal;
     for (const pod of page.value.items) {
-      const [own, node] = [addressesOf(pod), pod.spec?.nodeName ?? ''];
-      addresses.push(...own);
-      byNode.set(node, withPod(byNode.get(node) ?? {}, pod, own));
+      const [podAddresses, node] = [addressesOf(pod), pod.spec?.nodeName ?? ''];
+      addresses.push(...podAddresses);
+      byNode.set(node, withPod(byNode.get(node) ?? {}, pod, podAddresses));
     }
     next = page.value.metadata?.continue ?? '';
   } while (next !== '');
   return ok({ addresses, byNode });
 }
 
-function withPod(known: NodePods, pod: Pod, [first]: readonly PodAddress[]): NodePods {
+function withPod(summary: NodePods, pod: Pod, [first]: readonly PodAddress[]): NodePods {
   const { metadata, spec, status } = pod;
   const { namespace, name, labels = {}, creationTimestamp: since = '' } = metadata;
   const isOurs = labels['app.kubernetes.io/name'] === 'hedgerow';
   const isAgent = isOurs && labels['app.kubernetes.io/component'] === 'agent';
   if (isAgent && spec?.volumes?.some((volume) => volume.name === 'cni-conf'))
-    return { ...known, isPodNetwork: true };
-  if (spec?.hostNetwork || metadata.deletionTimestamp) return known;
+    return { ...summary, isPodNetwork: true };
+  if (spec?.hostNetwork || metadata.deletionTimestamp) return summary;
   if (first !== undefined && !first.isStale)
-    return since >= (known.newest?.since ?? '') ? { ...known, newest: first } : known;
-  if (status?.phase !== 'Pending' || spec?.nodeName === undefined) return known;
+    return since >= (summary.newest?.since ?? '') ? { ...summary, newest: first } : summary;
+  if (status?.phase !== 'Pending' || spec?.nodeName === undefined) return summary;
   return {
-    ...known,
-    waiting: [...(known.waiting ?? []), { holder: `${namespace}/${name}`, since }],
+    ...summary,
+    waiting: [...(summary.waiting ?? []), { holder: `${namespace}/${name}`, since }],
   };
 }
 
@@ -126,7 +129,7 @@ export async function readAgentNodes(client: KubernetesClient): Promise<Result<r
   const selector = encodeURIComponent('app.kubernetes.io/name=hedgerow');
   const list = await client.request<PodList>('GET', `/api/v1/pods?labelSelector=${selector}`);
   if (!list.ok) return list;
-  if (!Array.isArray(list.value.items)) return notPods;
+  if (!Array.isArray(list.value.items)) return notPodListRefusal;
   const agents = list.value.items.filter(
     ({ metadata, status }) =>
       metadata.labels?.['app.kubernetes.io/component'] === 'agent' && status?.phase === 'Running',
@@ -163,7 +166,7 @@ function addressesOf(pod: Pod): readonly PodAddress[] {
   if (spec?.hostNetwork || status?.phase === 'Succeeded' || status?.phase === 'Failed') return [];
   const holder = `${metadata.namespace}/${metadata.name}`;
   const primary = (status?.podIPs ?? []).map(({ ip }) => ip);
-  const texts = new Set([...primary, ...furtherAddresses(metadata.annotations?.[networkStatus])]);
+  const texts = new Set([...primary, ...secondaryAddresses(metadata.annotations?.[networkStatus])]);
   return validAddresses([...texts]).map((address) => ({
     address,
     holder,
@@ -178,7 +181,7 @@ function addressesOf(pod: Pod): readonly PodAddress[] {
  * Reads the addresses in Multus' network status annotation. A malformed annotation is ignored, because any user who
  * creates a pod can write it.
  */
-function furtherAddresses(annotation: string = '[]'): readonly string[] {
+function secondaryAddresses(annotation: string = '[]'): readonly string[] {
   try {
     const networks: readonly { readonly ips?: readonly unknown[] }[] = JSON.parse(annotation);
     return networks.flatMap(({ ips }) => ips ?? []).map(String);

@@ -23,7 +23,7 @@ export function readSecret(client: KubernetesClient, name: string): Promise<Resu
 }
 
 /** The decoded value of a key. Undefined if it is missing or empty. */
-export function valueIn({ data }: Secret, key: string): Buffer | undefined {
+export function secretValue({ data }: Secret, key: string): Buffer | undefined {
   const value = data?.[key];
   return value ? Buffer.from(value, 'base64') : undefined;
 }
@@ -61,9 +61,10 @@ export async function updateSecret(
   { data, annotations }: { readonly data?: Edits; readonly annotations?: Edits },
 ): Promise<Result<Secret>> {
   const { metadata } = secret;
-  const holds = (edits: Edits = {}, now: Edits = {}): boolean =>
-    Object.entries(edits).every(([key, value]) => now[key] === value);
-  if (holds(data, secret.data) && holds(annotations, metadata.annotations)) return ok(secret);
+  const isApplied = (edits: Edits = {}, current: Edits = {}): boolean =>
+    Object.entries(edits).every(([key, value]) => current[key] === value);
+  if (isApplied(data, secret.data) && isApplied(annotations, metadata.annotations))
+    return ok(secret);
   return client.request('PUT', pathOf(client, metadata.name), {
     ...secret,
     metadata: { ...metadata, annotations: { ...metadata.annotations, ...annotations } },

@@ -16,8 +16,8 @@ import {
 } from '../kubernetes/index.ts';
 
 /** The pause between two lists, and the shorter one after a list that showed a pair. */
-export const podListMs = 60_000;
-const confirmMs = 20_000;
+export const podListIntervalMs = 60_000;
+const confirmDelayMs = 20_000;
 /** Each address lengthens the pause by this much, which bounds the load on the API server of a large cluster. */
 const perAddressMs = 100;
 
@@ -44,30 +44,32 @@ export function createPodComparison(
     const pods = await readPods(client);
     if (!pods.ok) return pods;
     const live = pods.value.addresses.filter(
-      ({ node, isEnding, isStale }) => !isEnding && !isStale && nodes.get(node)?.isOut === false,
+      ({ node, isEnding, isStale }) =>
+        !isEnding && !isStale && nodes.get(node)?.isOutOfService === false,
     );
-    const pairs = await pairsAmong(live, pools, ownerOf);
+    const pairs = await findDuplicatePairs(live, pools, ownerOf);
     const confirmed = pairs.filter((pair) => suspected.has(JSON.stringify(pair)));
     suspected = new Set(pairs.map((pair) => JSON.stringify(pair)));
     const alarms = confirmed.flatMap((pair) =>
       [pair.stop, pair.keep].map(({ node }) => [node, duplicateAlarm(pair)] as const),
     );
     const { addresses, byNode } = pods.value;
-    const pauseMs = (pairs.length > 0 ? confirmMs : podListMs) + perAddressMs * addresses.length;
+    const pauseMs =
+      (pairs.length > 0 ? confirmDelayMs : podListIntervalMs) + perAddressMs * addresses.length;
     return ok({ alarms, byNode, pauseMs });
   };
 }
 
-async function pairsAmong(
+async function findDuplicatePairs(
   pods: readonly PodAddress[],
   pools: Pools,
   ownerOf: OwnerOf,
 ): Promise<readonly Duplicate[]> {
   const pairs: Duplicate[] = [];
   for (const { name: pool, prefix } of pools) {
-    for (const [address, sharing] of sharedIn(prefixOf(prefix), pods)) {
+    for (const [address, sharingPods] of sharedAddresses(prefixOf(prefix), pods)) {
       const owner = await ownerOf(address);
-      const holders = sharing.map(({ holder: name, node, since = '' }) => ({
+      const holders = sharingPods.map(({ holder: name, node, since = '' }) => ({
         name,
         node,
         since,
@@ -83,7 +85,7 @@ async function pairsAmong(
 }
 
 /** The addresses of a prefix that several pods have. */
-function sharedIn(
+function sharedAddresses(
   prefix: Prefix,
   pods: readonly PodAddress[],
 ): readonly (readonly [string, readonly PodAddress[]])[] {
@@ -92,5 +94,5 @@ function sharedIn(
     const text = formatAddress(pod.address);
     byAddress.set(text, [...(byAddress.get(text) ?? []), pod]);
   }
-  return [...byAddress].filter(([, sharing]) => sharing.length > 1);
+  return [...byAddress].filter(([, sharingPods]) => sharingPods.length > 1);
 }

@@ -16,18 +16,18 @@ import {
 } from '../controller/index.ts';
 import { hasReadyManager, type Nodes, pause, watchNodes } from '../kubernetes/index.ts';
 import { createDrainLog, type DrainLog } from './drainLog.ts';
-import { createPodComparison, type PodComparison, podListMs } from './duplicatePods.ts';
-import type { Examiner } from './health.ts';
-import { findLeavingGuests } from './leavingGuests.ts';
+import { createPodComparison, type PodComparison, podListIntervalMs } from './duplicatePods.ts';
+import type { HealthContext } from './health.ts';
+import { findLeavingOutsiders } from './leavingGuests.ts';
 import { type ForgetCommand, lossProblems } from './problems.ts';
-import { dueSteps, type Remover, removeDestroyed } from './removal.ts';
+import { dueSteps, type RemovalContext, removeDestroyed } from './removal.ts';
 import { createReporting } from './reporting.ts';
 import { type Roster, updateRoster } from './roster.ts';
 import { openTimers, readRoster, writeRoster } from './rosterStore.ts';
-import { readPlan, readView, silentIn, type View } from './view.ts';
+import { readPlan, readView, silentMembers, type View } from './view.ts';
 
 /** What following the Nodes needs. */
-interface FollowOptions extends Remover, Examiner {
+interface FollowOptions extends RemovalContext, HealthContext {
   readonly rosterSecret: string;
   readonly deletedMeansDestroyed: boolean;
   /** If set, the manager forgets the members of Nodes that were deleted this long ago, and obeys requests to leave. */
@@ -41,18 +41,18 @@ interface FollowOptions extends Remover, Examiner {
 }
 
 /** The running loops. */
-interface Following {
+interface NodeLoops {
   readonly ended: Promise<unknown>;
-  /** If the manager's own node drains, waits for its handover and for the next manager, for at most `lingerMs`. */
+  /** If the manager's own node drains, waits for its handover and for the next manager, for at most `maxDrainDelayMs`. */
   finishOwnDrain(): Promise<void>;
 }
 
-interface Run extends FollowOptions {
+interface LoopState extends FollowOptions {
   /** The watched Nodes, or undefined while no watch is open. */
   nodes(): Nodes | undefined;
   readonly logDrains: DrainLog;
   /** The roster as it was last read or written. */
-  stored: Roster | undefined;
+  storedRoster: Roster | undefined;
   /** False while the roster may be that of another Kubernetes cluster. The manager then has no view, and gives no order. */
   isRosterRead: boolean;
   /** The last view, unless the Nodes or the agent are unavailable. */
@@ -60,7 +60,7 @@ interface Run extends FollowOptions {
   duplicates: PodComparison['alarms'];
   /** Undefined until the manager has tried to list the pods. */
   pods: PodComparison['byNode'] | undefined;
-  leavingGuests: ReadonlySet<MemberId>;
+  leavingOutsiders: ReadonlySet<MemberId>;
   /** Ends the pause between two orders. */
   wake: AbortController;
   /** Since when the removal has had work, on the monotonic clock. */
@@ -68,44 +68,49 @@ interface Run extends FollowOptions {
 }
 
 const pollIntervalMs = 2_000;
-const reportMs = 15_000;
-const departMs = 15_000;
-const guestsMs = 10_000;
+const reportIntervalMs = 15_000;
+const departureIntervalMs = 15_000;
+const outsiderIntervalMs = 10_000;
 /** The longest pause between two attempts at a removal. Each attempt lists all Nodes and pods. */
 const maxRetryMs = 30_000;
 /** A removal that takes this long is reported. Guardians wait up to 4 minutes for a machine that lost power. */
-const overdueMs = 300_000;
+const removalOverdueMs = 300_000;
 /** How long an evicted manager may delay the drain of its node. It must be less than the pod's grace period. */
-const lingerMs = 40_000;
+const maxDrainDelayMs = 40_000;
 
 /** Starts the loops. They log their failures, and keep trying. */
-export function followNodes(options: FollowOptions): Following {
+export function followNodes(options: FollowOptions): NodeLoops {
   const { client, signal, log } = options;
   const warn = (problem: string): void => log.warn({}, `cannot watch the Nodes: ${problem}`);
-  const run: Run = {
+  const state: LoopState = {
     ...options,
-    nodes: watchNodes(client, signal, warn, { onChange: () => run.wake.abort() }),
+    nodes: watchNodes(client, signal, warn, { onChange: () => state.wake.abort() }),
     logDrains: createDrainLog(log),
-    stored: undefined,
+    storedRoster: undefined,
     isRosterRead: false,
     view: undefined,
     duplicates: [],
     pods: undefined,
-    leavingGuests: new Set(),
+    leavingOutsiders: new Set(),
     wake: new AbortController(),
     removingSinceMs: undefined,
   };
-  signal.addEventListener('abort', () => run.wake.abort());
-  const loops = [keepOrdering(run), keepRecording(run), keepComparing(run), keepReporting(run)];
-  loops.push(keepFindingGuests(run));
+  signal.addEventListener('abort', () => state.wake.abort());
+  const loops = [
+    runDrainLoop(state),
+    runRosterLoop(state),
+    runDuplicateLoop(state),
+    runReportLoop(state),
+  ];
+  loops.push(runOutsiderLoop(state));
   const { deletedMeansDestroyed, forgetDeletedAfterMs: afterMs } = options;
-  if (deletedMeansDestroyed) loops.push(keepRemoving(run));
-  if (afterMs !== undefined) loops.push(keepDeparting(run, afterMs));
-  return { ended: Promise.all(loops), finishOwnDrain: () => finishOwnDrain(run) };
+  if (deletedMeansDestroyed) loops.push(runRemovalLoop(state));
+  if (afterMs !== undefined) loops.push(runDepartureLoop(state, afterMs));
+  return { ended: Promise.all(loops), finishOwnDrain: () => finishOwnDrain(state) };
 }
 
 /** Returns a function that logs each new failure of one job. The manager's main loop reports a missing agent. */
-function failureLog({ log, signal }: Run, job: string): (result: Result<unknown>) => void {
+function failureLog({ log, signal }: LoopState, job: string): (result: Result<unknown>) => void {
   const logProblems = createProblemLogger(log);
   return (result) => {
     if (result.ok || signal.aborted || result.error.code === 'agent-down') return logProblems([]);
@@ -114,170 +119,170 @@ function failureLog({ log, signal }: Run, job: string): (result: Result<unknown>
   };
 }
 
-async function keepOrdering(run: Run): Promise<void> {
-  const note = failureLog(run, 'tell the agents which nodes drain');
-  while (!run.signal.aborted) {
-    run.wake = new AbortController();
-    note(await orderDrains(run));
-    await pause(pollIntervalMs, run.wake.signal);
+async function runDrainLoop(state: LoopState): Promise<void> {
+  const logFailure = failureLog(state, 'tell the agents which nodes drain');
+  while (!state.signal.aborted) {
+    state.wake = new AbortController();
+    logFailure(await orderDrains(state));
+    await pause(pollIntervalMs, state.wake.signal);
   }
 }
 
-async function orderDrains(run: Run): Promise<Result<unknown>> {
-  const nodes = run.isRosterRead ? run.nodes() : undefined;
-  const read = nodes ? await readView(run.runDir, nodes, run.stored) : ok(undefined);
-  run.view = read.ok ? read.value : undefined;
-  if (run.view === undefined) return read;
-  const { members } = run.view;
+async function orderDrains(state: LoopState): Promise<Result<unknown>> {
+  const nodes = state.isRosterRead ? state.nodes() : undefined;
+  const read = nodes ? await readView(state.runDir, nodes, state.storedRoster) : ok(undefined);
+  state.view = read.ok ? read.value : undefined;
+  if (state.view === undefined) return read;
+  const { members } = state.view;
   const draining: MemberId[] = [];
   const cordoned: MemberId[] = [];
   const deleted: MemberId[] = [];
   for (const { member, name, isGone } of members) {
     if (isGone) continue;
-    if (run.view.deleted.has(member) || run.leavingGuests.has(member)) deleted.push(member);
-    else if (run.view.nodes.get(name)?.isDraining) draining.push(member);
-    if (run.view.nodes.get(name)?.isCordoned) cordoned.push(member);
+    if (state.view.deleted.has(member) || state.leavingOutsiders.has(member)) deleted.push(member);
+    else if (state.view.nodes.get(name)?.isDraining) draining.push(member);
+    if (state.view.nodes.get(name)?.isCordoned) cordoned.push(member);
   }
-  let report = await callAgent(run.runDir, 'POST /v1/drains', { draining, cordoned, deleted });
+  let report = await callAgent(state.runDir, 'POST /v1/drains', { draining, cordoned, deleted });
   // During an upgrade, this node's agent may be of release 0.5.0, which refuses the field `cordoned`.
   if (!report.ok && report.error.code === 'input')
-    report = await callAgent(run.runDir, 'POST /v1/drains', { draining, deleted });
-  if (report.ok) run.logDrains(report.value, members);
+    report = await callAgent(state.runDir, 'POST /v1/drains', { draining, deleted });
+  if (report.ok) state.logDrains(report.value, members);
   return report;
 }
 
-async function keepRecording(run: Run): Promise<void> {
-  const note = failureLog(run, 'record which Node each member has');
-  while (!run.signal.aborted) {
-    note(await record(run));
-    await pause(pollIntervalMs, run.signal);
+async function runRosterLoop(state: LoopState): Promise<void> {
+  const logFailure = failureLog(state, 'record which Node each member has');
+  while (!state.signal.aborted) {
+    logFailure(await syncRoster(state));
+    await pause(pollIntervalMs, state.signal);
   }
 }
 
 /** Reads the roster at the start, and again before each change, because another manager may have written it. */
-async function record(run: Run): Promise<Result<unknown>> {
-  const { client, rosterSecret, view } = run;
+async function syncRoster(state: LoopState): Promise<Result<unknown>> {
+  const { client, rosterSecret, view } = state;
   const isCurrent =
-    view === undefined || JSON.stringify(view.roster) === JSON.stringify(run.stored);
-  if (run.isRosterRead && isCurrent) return ok(undefined);
+    view === undefined || JSON.stringify(view.roster) === JSON.stringify(state.storedRoster);
+  if (state.isRosterRead && isCurrent) return ok(undefined);
   const read = await readRoster(client, rosterSecret);
   if (!read.ok) return read;
-  run.stored = read.value.roster;
-  run.isRosterRead = read.value.isHome;
-  run.wake.abort();
-  if (view === undefined || !run.isRosterRead) return read;
-  const roster = updateRoster(run.stored, view);
+  state.storedRoster = read.value.roster;
+  state.isRosterRead = read.value.isOfThisCluster;
+  state.wake.abort();
+  if (view === undefined || !state.isRosterRead) return read;
+  const roster = updateRoster(state.storedRoster, view);
   const written = await writeRoster(client, read.value, roster);
-  if (written.ok) run.stored = roster;
+  if (written.ok) state.storedRoster = roster;
   return written;
 }
 
-async function keepRemoving(run: Run): Promise<void> {
-  const note = failureLog(run, 'remove the members of deleted Nodes');
-  const logProblems = createProblemLogger(run.log);
+async function runRemovalLoop(state: LoopState): Promise<void> {
+  const logFailure = failureLog(state, 'remove the members of deleted Nodes');
+  const logProblems = createProblemLogger(state.log);
   let last = { plan: '', atMs: 0 };
-  while (!run.signal.aborted) {
-    const { view } = run;
-    const due = view ? await dueSteps(run.runDir, view) : ok([]);
-    if (!due.ok) note(due);
+  while (!state.signal.aborted) {
+    const { view } = state;
+    const due = view ? await dueSteps(state.runDir, view) : ok([]);
+    if (!due.ok) logFailure(due);
     const plan = due.ok
       ? due.value.map(({ action, members }) => `${action} ${members}`).join()
       : '';
     const nowMs = performance.now();
-    if (view === undefined || plan === '') run.removingSinceMs = undefined;
+    if (view === undefined || plan === '') state.removingSinceMs = undefined;
     else {
-      run.removingSinceMs ??= nowMs;
-      const retryMs = Math.min(last.atMs - run.removingSinceMs, maxRetryMs);
+      state.removingSinceMs ??= nowMs;
+      const retryMs = Math.min(last.atMs - state.removingSinceMs, maxRetryMs);
       if (plan !== last.plan || nowMs - last.atMs >= retryMs) {
         last = { plan, atMs: nowMs };
-        const obstacles = await removeDestroyed(run, view);
-        note(obstacles);
+        const obstacles = await removeDestroyed(state, view);
+        logFailure(obstacles);
         if (obstacles.ok) logProblems(obstacles.value);
       }
     }
-    await pause(pollIntervalMs, run.signal);
+    await pause(pollIntervalMs, state.signal);
   }
 }
 
-async function keepFindingGuests(run: Run): Promise<void> {
-  while (!run.signal.aborted) {
-    const { runDir, view, leavingGuests } = run;
+async function runOutsiderLoop(state: LoopState): Promise<void> {
+  while (!state.signal.aborted) {
+    const { runDir, view, leavingOutsiders } = state;
     if (view !== undefined)
-      run.leavingGuests = await findLeavingGuests(runDir, view, leavingGuests);
-    await pause(guestsMs, run.signal);
+      state.leavingOutsiders = await findLeavingOutsiders(runDir, view, leavingOutsiders);
+    await pause(outsiderIntervalMs, state.signal);
   }
 }
 
-async function keepDeparting(run: Run, afterMs: number): Promise<void> {
-  const note = failureLog(run, 'check which members must be forgotten or leave');
-  const timers = openTimers(run.client, run.rosterSecret);
+async function runDepartureLoop(state: LoopState, afterMs: number): Promise<void> {
+  const logFailure = failureLog(state, 'check which members must be forgotten or leave');
+  const timers = openTimers(state.client, state.rosterSecret);
   const check = createDepartures(
-    { ...run, afterMs, checkIntervalMs: departMs },
+    { ...state, afterMs, checkIntervalMs: departureIntervalMs },
     timers,
-    () => run.view,
+    () => state.view,
   );
-  while (!run.signal.aborted) {
-    const hasView = run.view !== undefined;
-    if (hasView) note(await check());
-    await pause(hasView ? departMs : pollIntervalMs, run.signal);
+  while (!state.signal.aborted) {
+    const hasView = state.view !== undefined;
+    if (hasView) logFailure(await check());
+    await pause(hasView ? departureIntervalMs : pollIntervalMs, state.signal);
   }
 }
 
-async function keepComparing(run: Run): Promise<void> {
-  const note = failureLog(run, "compare the pods' addresses");
-  const compare = createPodComparison(run.client, async (address) => {
-    const detail = await callAgent(run.runDir, 'GET /v1/address', { address });
+async function runDuplicateLoop(state: LoopState): Promise<void> {
+  const logFailure = failureLog(state, "compare the pods' addresses");
+  const compare = createPodComparison(state.client, async (address) => {
+    const detail = await callAgent(state.runDir, 'GET /v1/address', { address });
     return detail.ok ? detail.value.owner?.name : undefined;
   });
-  while (!run.signal.aborted) {
-    if (run.view === undefined) {
-      await pause(pollIntervalMs, run.signal);
+  while (!state.signal.aborted) {
+    if (state.view === undefined) {
+      await pause(pollIntervalMs, state.signal);
       continue;
     }
-    const compared = await compare(run.view.status.pools, run.view.nodes);
-    note(compared);
-    if (compared.ok) run.duplicates = compared.value.alarms;
-    run.pods = compared.ok ? compared.value.byNode : (run.pods ?? new Map());
-    await pause(compared.ok ? compared.value.pauseMs : podListMs, run.signal);
+    const compared = await compare(state.view.status.pools, state.view.nodes);
+    logFailure(compared);
+    if (compared.ok) state.duplicates = compared.value.alarms;
+    state.pods = compared.ok ? compared.value.byNode : (state.pods ?? new Map());
+    await pause(compared.ok ? compared.value.pauseMs : podListIntervalMs, state.signal);
   }
 }
 
-async function keepReporting(run: Run): Promise<void> {
-  const { client, signal } = run;
-  const noteEvents = failureLog(run, 'report problems as Events');
-  const noteConditions = failureLog(run, 'report problems as conditions of the Nodes');
-  const report = createReporting(client, run, signal);
+async function runReportLoop(state: LoopState): Promise<void> {
+  const { client, signal } = state;
+  const logEventFailure = failureLog(state, 'report problems as Events');
+  const logConditionFailure = failureLog(state, 'report problems as conditions of the Nodes');
+  const report = createReporting(client, state, signal);
   while (!signal.aborted) {
-    const losses = await unrepairedLosses(run);
-    const { view, pods, duplicates } = run;
-    const nodes = run.nodes();
+    const losses = await unrepairedLosses(state);
+    const { view, pods, duplicates } = state;
+    const nodes = state.nodes();
     // Without a first list of the pods, a Node whose runtime ignores Hedgerow would look healthy.
-    const isInformed = view !== undefined && pods !== undefined;
-    if (nodes !== undefined && (isInformed || view === undefined)) {
-      const problems = [...duplicates, ...losses, ...run.otherProblems()];
+    const hasViewAndPods = view !== undefined && pods !== undefined;
+    if (nodes !== undefined && (hasViewAndPods || view === undefined)) {
+      const problems = [...duplicates, ...losses, ...state.otherProblems()];
       const written = await report({ nodes, view, pods: pods ?? new Map(), problems });
-      noteEvents(written.events);
-      noteConditions(written.conditions);
+      logEventFailure(written.events);
+      logConditionFailure(written.conditions);
     }
-    await pause(isInformed ? reportMs : pollIntervalMs, signal);
+    await pause(hasViewAndPods ? reportIntervalMs : pollIntervalMs, signal);
   }
 }
 
 /** The losses that the manager will not repair, or has failed to. */
-async function unrepairedLosses(run: Run): Promise<ReadonlyMap<string, NodeAlarm>> {
-  const { view, removingSinceMs } = run;
+async function unrepairedLosses(state: LoopState): Promise<ReadonlyMap<string, NodeAlarm>> {
+  const { view, removingSinceMs } = state;
   const isRepairing =
-    removingSinceMs !== undefined && performance.now() - removingSinceMs < overdueMs;
+    removingSinceMs !== undefined && performance.now() - removingSinceMs < removalOverdueMs;
   if (view === undefined || isRepairing) return new Map();
-  const drains = await callAgent(run.runDir, 'GET /v1/drains');
-  const stranding = drains.ok ? drains.value.deleted.filter(({ owned }) => owned > 0) : [];
-  const plan = await readPlan(run.runDir, silentIn(view));
+  const drains = await callAgent(state.runDir, 'GET /v1/drains');
+  const deletedOwners = drains.ok ? drains.value.deleted.filter(({ owned }) => owned > 0) : [];
+  const plan = await readPlan(state.runDir, silentMembers(view));
   if (!plan.ok) return new Map();
   return lossProblems(
     view,
     plan.value,
-    stranding.map(({ member }) => member),
-    run.forgetCommand,
+    deletedOwners.map(({ member }) => member),
+    state.forgetCommand,
   );
 }
 
@@ -285,19 +290,20 @@ async function unrepairedLosses(run: Run): Promise<ReadonlyMap<string, NodeAlarm
  * A drain evicts the manager at the moment when it must give the order. The drain waits for this pod, so the machine stays on during
  * the handover, and the next drain does not begin before another manager can see it.
  */
-async function finishOwnDrain(run: Run): Promise<void> {
-  const deadline = AbortSignal.timeout(lingerMs);
-  while (!deadline.aborted && (await isStillNeeded(run))) await pause(pollIntervalMs, deadline);
+async function finishOwnDrain(state: LoopState): Promise<void> {
+  const deadline = AbortSignal.timeout(maxDrainDelayMs);
+  while (!deadline.aborted && (await isStillNeeded(state))) await pause(pollIntervalMs, deadline);
 }
 
-async function isStillNeeded(run: Run): Promise<boolean> {
-  await orderDrains(run);
-  if (run.view === undefined) return false;
-  const { status, nodes } = run.view;
+async function isStillNeeded(state: LoopState): Promise<boolean> {
+  await orderDrains(state);
+  if (state.view === undefined) return false;
+  const { status, nodes } = state.view;
   const hasStayingNode = [...nodes.values()].some(({ isDraining }) => !isDraining);
   if (!hasStayingNode || !nodes.get(status.name)?.isDraining) return false;
-  const drains = await callAgent(run.runDir, 'GET /v1/drains');
-  const own = drains.ok && drains.value.draining.find(({ member }) => member === status.member);
-  if (own && own.guards + own.owned > 0) return true;
-  return !(await hasReadyManager(run.client));
+  const drains = await callAgent(state.runDir, 'GET /v1/drains');
+  const ownDrain =
+    drains.ok && drains.value.draining.find(({ member }) => member === status.member);
+  if (ownDrain && ownDrain.guards + ownDrain.owned > 0) return true;
+  return !(await hasReadyManager(state.client));
 }

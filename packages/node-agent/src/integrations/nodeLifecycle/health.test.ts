@@ -8,7 +8,7 @@ import { testAgent } from '../../api/testAgent.ts';
 import type { MemberReport } from '../../contract/members.ts';
 import type { NodeHealth } from '../../contract/status.ts';
 import type { Verdicts } from './conditions.ts';
-import { createGrace, examine, examineBlind } from './health.ts';
+import { createDebouncer, examineNodes, examineWithoutView } from './health.ts';
 import { member, silent, threeNodes, viewOf } from './testCluster.ts';
 
 const well: NodeHealth = { outages: [], tunnel: [], containers: [] };
@@ -43,18 +43,21 @@ test.each<[string, MemberReport[], NodeHealth | undefined, string]>([
   const pollResults = new Map([['b', true]]);
   const evidence = { pollResults, suspects: new Set<string>(), runtimes: new Map() };
   const view = viewOf(members, ['a', 'b'], threeNodes);
-  expect(codesOf(await examine(examinerOn(runDir), view, evidence))).toEqual(['healthy', code]);
+  expect(codesOf(await examineNodes(examinerOn(runDir), view, evidence))).toEqual([
+    'healthy',
+    code,
+  ]);
 });
 
 test("no Node is healthy while the manager's own agent is down", async () => {
   const { nodes } = viewOf([], ['a', 'b']);
-  const verdicts = await examineBlind(examinerOn(join(tmpdir(), 'hedgerow-absent')), nodes);
+  const verdicts = await examineWithoutView(examinerOn(join(tmpdir(), 'hedgerow-absent')), nodes);
   expect(codesOf(verdicts)).toEqual(['agent-down', 'not-checked']);
 });
 
 test('a finding shows only once it has lasted, and its end shows at once', () => {
   const { nodes } = viewOf([], ['a']);
-  const grace = createGrace();
+  const grace = createDebouncer();
   const down: Verdicts = new Map([['a', { code: 'agent-down', message: '' }]]);
   const up: Verdicts = new Map([['a', 'healthy']]);
   const shown = [down, down, down, up, down].map((verdicts, at) =>

@@ -8,11 +8,11 @@ import { callAgent } from '../../api/index.ts';
 import type { MemberReport } from '../../contract/members.ts';
 import type { Nodes } from '../kubernetes/index.ts';
 import type { Commands, Finding, Verdicts } from './conditions.ts';
-import { type Traffic, testTraffic } from './traffic.ts';
+import { type TrafficResult, testTraffic } from './traffic.ts';
 import type { View } from './view.ts';
 
 /** What the examination needs. */
-export interface Examiner {
+export interface HealthContext {
   readonly runDir: string;
   readonly commands: Commands;
   /** The Node that the manager runs on. */
@@ -31,10 +31,10 @@ export interface Evidence {
 /** A finding is shown once it has lasted this long, so that a restart of an agent shows none. */
 const graceMs = 25_000;
 /** How many Nodes are examined at once. */
-const batch = 16;
+const batchSize = 16;
 
 /** Holds back each finding for `graceMs`. Meanwhile its Node is a suspect, and keeps its condition. */
-export function createGrace(): {
+export function createDebouncer(): {
   settle(verdicts: Verdicts, nodes: Nodes, nowMs: number): Verdicts;
   suspects(): ReadonlySet<string>;
 } {
@@ -55,54 +55,59 @@ export function createGrace(): {
 }
 
 /** The verdicts while the manager has no view of the members. */
-export async function examineBlind(examiner: Examiner, nodes: Nodes): Promise<Verdicts> {
-  const { runDir, commands, nodeName } = examiner;
+export async function examineWithoutView(context: HealthContext, nodes: Nodes): Promise<Verdicts> {
+  const { runDir, commands, nodeName } = context;
   const status = await callAgent(runDir, 'GET /v1/status');
   const message = `The manager cannot ask the agents. Run \`${commands.managerLog}\`.`;
   const unchecked: Finding = { code: 'not-checked', message, isDoubt: true };
   return new Map(
     [...nodes.keys()].map((name) => [
       name,
-      name === nodeName && !status.ok ? agentDown(examiner, name) : unchecked,
+      name === nodeName && !status.ok ? agentDownFinding(context, name) : unchecked,
     ]),
   );
 }
 
 /** The verdicts on the Nodes. In a large cluster, it omits those whose members are not connected and not due. */
-export async function examine(
-  examiner: Examiner,
+export async function examineNodes(
+  context: HealthContext,
   view: View,
   evidence: Evidence,
 ): Promise<Verdicts> {
   const { status, nodes } = view;
-  const apart = new Set(status.peers.filter((peer) => peer.apart).map(({ member }) => member));
+  const unconnected = new Set(
+    status.peers.filter((peer) => peer.apart).map(({ member }) => member),
+  );
   const members = membersByNode(view);
   const due = [...nodes.keys()].filter((name) => {
     const { member = '' } = members.get(name) ?? {};
-    return !apart.has(member) || evidence.pollResults.has(member) || evidence.suspects.has(name);
+    return (
+      !unconnected.has(member) || evidence.pollResults.has(member) || evidence.suspects.has(name)
+    );
   });
   const verdicts = new Map<string, Finding | 'healthy'>();
-  const tested: Traffic[] = [];
+  const trafficResults: TrafficResult[] = [];
   const examineNode = async (name: string): Promise<Finding | undefined> => {
     const { member, connected } = members.get(name) ?? {};
-    if (member === undefined) return noMember(examiner, name);
-    if (!connected && !apart.has(member)) return agentDown(examiner, name);
-    const health = await callAgent(examiner.runDir, 'GET /v1/node/health', { member });
-    if (!health.ok) return evidence.pollResults.get(member) ? tooOld : agentDown(examiner, name);
-    const known = health.value.outages[0] ?? evidence.runtimes.get(name);
-    if (known !== undefined || member === status.member) return known;
+    if (member === undefined) return noMemberFinding(context, name);
+    if (!connected && !unconnected.has(member)) return agentDownFinding(context, name);
+    const health = await callAgent(context.runDir, 'GET /v1/node/health', { member });
+    if (!health.ok)
+      return evidence.pollResults.get(member) ? tooOldFinding : agentDownFinding(context, name);
+    const knownFinding = health.value.outages[0] ?? evidence.runtimes.get(name);
+    if (knownFinding !== undefined || member === status.member) return knownFinding;
     const traffic = await testTraffic(health.value, portOf(view));
-    if (traffic !== 'untested') tested.push(traffic);
+    if (traffic !== 'untested') trafficResults.push(traffic);
     return trafficFinding(view, traffic, `from ${status.name} to the pods of ${name}`);
   };
-  for (let at = 0; at < due.length; at += batch) {
-    const some = due.slice(at, at + batch);
-    const findings = await Promise.all(some.map(examineNode));
-    for (const [index, name] of some.entries()) verdicts.set(name, findings[index] ?? 'healthy');
+  for (let at = 0; at < due.length; at += batchSize) {
+    const chunk = due.slice(at, at + batchSize);
+    const findings = await Promise.all(chunk.map(examineNode));
+    for (const [index, name] of chunk.entries()) verdicts.set(name, findings[index] ?? 'healthy');
   }
-  const isCutOff = tested.length > 0 && tested.every((each) => each === 'dropped');
-  const own = isCutOff && trafficFinding(view, 'dropped', 'to the pods of any other node');
-  if (own && verdicts.get(status.name) === 'healthy') verdicts.set(status.name, own);
+  const isCutOff = trafficResults.length > 0 && trafficResults.every((each) => each === 'dropped');
+  const ownFinding = isCutOff && trafficFinding(view, 'dropped', 'to the pods of any other node');
+  if (ownFinding && verdicts.get(status.name) === 'healthy') verdicts.set(status.name, ownFinding);
   return verdicts;
 }
 
@@ -118,26 +123,30 @@ function portOf({ status }: View): number {
   return Number(/\/tcp\/(\d+)/.exec(status.listen.join())?.[1] ?? 0);
 }
 
-const tooOld: Finding = {
+const tooOldFinding: Finding = {
   code: 'not-checked',
   message:
     "This Node's agent or the manager's is too old to report its health. Finish the upgrade.",
   isDoubt: true,
 };
 
-function agentDown({ commands }: Examiner, name: string): Finding {
+function agentDownFinding({ commands }: HealthContext, name: string): Finding {
   const message = `it has stopped, its machine is off, or the manager's node cannot reach it. Run \`${commands.podsOn(name)}\``;
   return { code: 'agent-down', message };
 }
 
-function noMember({ commands }: Examiner, name: string): Finding {
+function noMemberFinding({ commands }: HealthContext, name: string): Finding {
   const message = `No agent of this Node has joined. If one should, run \`${commands.podsOn(name)}\`.`;
   return { code: 'no-member', message, isDoubt: true };
 }
 
-function trafficFinding({ status }: View, traffic: Traffic, way: string): Finding | undefined {
+function trafficFinding(
+  { status }: View,
+  traffic: TrafficResult,
+  direction: string,
+): Finding | undefined {
   if (traffic === 'filtered') {
-    const message = `Packets ${way} reach that node, but get no answer. Unless a NetworkPolicy forbids them, check its firewall.`;
+    const message = `Packets ${direction} reach that node, but get no answer. Unless a NetworkPolicy forbids them, check its firewall.`;
     return { code: 'traffic-filtered', message, isDoubt: true };
   }
   if (traffic !== 'dropped') return undefined;
@@ -145,5 +154,5 @@ function trafficFinding({ status }: View, traffic: Traffic, way: string): Findin
     status.tunnel === undefined
       ? "The network may carry only the nodes' own addresses, as a cloud's does. Set `routes: vxlan` (Helm: config.routes)"
       : `Open UDP port ${status.tunnel.port} between the nodes`;
-  return { code: 'no-traffic', message: `packets ${way} get no answer. ${remedy}` };
+  return { code: 'no-traffic', message: `packets ${direction} get no answer. ${remedy}` };
 }

@@ -8,20 +8,22 @@ import type { View } from './view.ts';
 
 const maxQueried = 16;
 
-/** Returns the present members that are in `known`, or now report that they leave. A leave cannot be undone. */
-export async function findLeavingGuests(
+/** Returns the present members that are in `knownLeaving`, or now report that they leave. A leave cannot be undone. */
+export async function findLeavingOutsiders(
   runDir: string,
   { members, nodes }: View,
-  known: ReadonlySet<MemberId>,
+  knownLeaving: ReadonlySet<MemberId>,
 ): Promise<ReadonlySet<MemberId>> {
   const present = members.filter(({ isGone }) => !isGone);
   const byName = Map.groupBy(present, ({ name }) => name);
-  const guests = present
+  const outsiders = present
     .filter(({ name }) => !nodes.has(name) || byName.get(name)?.length !== 1)
-    .filter(({ member, connected }) => connected && !known.has(member));
-  const leaving = new Set(present.map(({ member }) => member).filter((each) => known.has(each)));
+    .filter(({ member, connected }) => connected && !knownLeaving.has(member));
+  const leaving = new Set(
+    present.map(({ member }) => member).filter((each) => knownLeaving.has(each)),
+  );
   await Promise.all(
-    guests.slice(0, maxQueried).map(async ({ member }) => {
+    outsiders.slice(0, maxQueried).map(async ({ member }) => {
       const health = await callAgent(runDir, 'GET /v1/node/health', { member });
       if (health.ok && health.value.isLeaving) leaving.add(member);
     }),

@@ -1,7 +1,7 @@
 import { must } from '@hedgerow/core';
 import { expect, test } from 'vitest';
 import { readPods } from '../kubernetes/index.ts';
-import { unusedNetworks } from './podNetwork.ts';
+import { unusedNetworkFindings } from './podNetwork.ts';
 import { clientOf, viewOf } from './testCluster.ts';
 
 const labels = { 'app.kubernetes.io/name': 'hedgerow', 'app.kubernetes.io/component': 'agent' };
@@ -31,7 +31,7 @@ test.each([
 ])("judges a Node's runtime if %s", async (_, pods, code) => {
   const { byNode } = must(await readPods(clientOf({ uids: [], pods })));
   const { nodes } = viewOf([], ['a']);
-  const found = unusedNetworks(byNode, nodes, [{ prefix: '10.244.0.0/16' }], 600_000, {
+  const found = unusedNetworkFindings(byNode, nodes, [{ prefix: '10.244.0.0/16' }], 600_000, {
     describePod: String,
   });
   expect(found.get('a')?.code).toBe(code);

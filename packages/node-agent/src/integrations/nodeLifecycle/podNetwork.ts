@@ -5,12 +5,12 @@ import type { NodePods, Nodes } from '../kubernetes/index.ts';
 import type { Commands, Finding } from './conditions.ts';
 
 /** A pod that has had no sandbox for this long is stuck. */
-const stuckMs = 120_000;
+const sandboxTimeoutMs = 120_000;
 const remedy =
   "Turn off any other pod network, and set paths.cniConf and paths.cniBin to the runtime's directories";
 
 /** Returns the findings by Node. The newest pod decides, because older ones keep the addresses of an earlier network. */
-export function unusedNetworks(
+export function unusedNetworkFindings(
   pods: ReadonlyMap<string, NodePods>,
   nodes: Nodes,
   pools: readonly Pick<PoolStatus, 'prefix'>[],
@@ -26,15 +26,15 @@ export function unusedNetworks(
       return { code: 'network-unused', message };
     }
     const stuck = waiting.find(
-      ({ since }) => since > (newest?.since ?? '') && nowMs - Date.parse(since) >= stuckMs,
+      ({ since }) => since > (newest?.since ?? '') && nowMs - Date.parse(since) >= sandboxTimeoutMs,
     );
     if (stuck === undefined) return undefined;
     const message = `A pod waits for its sandbox, and no newer one has started here. Run \`${describePod(stuck.holder)}\`.`;
     return { code: 'pods-waiting', message, isDoubt: true };
   };
   return new Map(
-    [...pods].flatMap(([name, here]) => {
-      const finding = here.isPodNetwork ? findingOf(name, here) : undefined;
+    [...pods].flatMap(([name, nodePods]) => {
+      const finding = nodePods.isPodNetwork ? findingOf(name, nodePods) : undefined;
       return finding === undefined ? [] : [[name, finding] as const];
     }),
   );

@@ -5,7 +5,7 @@ import type { RemovalReport, RemovalStep } from '../../contract/departures.ts';
 import type { NodeAlarm } from '../../contract/status.ts';
 import { listed, nameOrId } from '../../support/text.ts';
 import { advisedSteps } from '../../wording/removals.ts';
-import { silentIn, type View } from './view.ts';
+import { silentMembers, type View } from './view.ts';
 
 /** An Event has no room for a command that names more members. */
 export const maxMembersPerCommand = 30;
@@ -14,16 +14,16 @@ export const maxMembersPerCommand = 30;
 export type ForgetCommand = (step: RemovalStep) => string;
 
 /**
- * Returns the problems by Node. `stranding` are the deleted members that still own addresses. Their Nodes no longer exist, so the
+ * Returns the problems by Node. `deletedOwners` are the deleted members that still own addresses. Their Nodes no longer exist, so the
  * manager's Node gets that problem.
  */
 export function lossProblems(
   view: View,
   plan: RemovalReport,
-  stranding: readonly MemberId[],
+  deletedOwners: readonly MemberId[],
   forgetCommand: ForgetCommand,
 ): ReadonlyMap<string, NodeAlarm> {
-  const steps = unattendedSteps(advisedSteps(plan), silentIn(view));
+  const steps = unattendedSteps(advisedSteps(plan), silentMembers(view));
   const names = (members: readonly MemberId[]): string =>
     listed(
       view.members.filter(({ member }) => members.includes(member)).map(nameOrId),
@@ -42,23 +42,25 @@ export function lossProblems(
   const [first] = steps;
   if (first === undefined) return problems;
   const reclaiming = steps.filter(({ members }) =>
-    members.some((each) => stranding.includes(each)),
+    members.some((each) => deletedOwners.includes(each)),
   );
   if (reclaiming.length > 0) {
     // A force-forget is refused until the steps before it are done.
-    const message = advice(asOneForget(reclaiming) ?? asOneForget(steps) ?? first);
+    const message = advice(mergeForgetSteps(reclaiming) ?? mergeForgetSteps(steps) ?? first);
     problems.set(view.status.name, { code: 'node-deleted', message });
   }
   for (const { member, name } of view.members)
     if (plan.withoutQuorum.includes(member))
-      problems.set(name, { code: 'no-quorum', message: advice(asOneForget(steps) ?? first) });
+      problems.set(name, { code: 'no-quorum', message: advice(mergeForgetSteps(steps) ?? first) });
   return problems;
 }
 
 /** Joins the plain `forget` steps into one command. Undefined if there are none. */
-function asOneForget(steps: readonly RemovalStep[]): RemovalStep | undefined {
-  const plain = steps.filter(({ action }) => action === 'forget').slice(0, maxMembersPerCommand);
-  const [first] = plain;
-  const members = plain.flatMap((step) => step.members);
-  return first && { ...first, members, names: plain.flatMap(({ names }) => names) };
+function mergeForgetSteps(steps: readonly RemovalStep[]): RemovalStep | undefined {
+  const forgetSteps = steps
+    .filter(({ action }) => action === 'forget')
+    .slice(0, maxMembersPerCommand);
+  const [first] = forgetSteps;
+  const members = forgetSteps.flatMap((step) => step.members);
+  return first && { ...first, members, names: forgetSteps.flatMap(({ names }) => names) };
 }

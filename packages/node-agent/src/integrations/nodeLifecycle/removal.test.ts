@@ -45,10 +45,10 @@ async function ordersWith(
     rmSync(runDir, { recursive: true });
   });
   const log = { debug: vi.fn(), info: vi.fn(), warn: vi.fn(), error: vi.fn() };
-  const signForce = async (_: unknown, ids: readonly string[]) =>
+  const signForceForget = async (_: unknown, ids: readonly string[]) =>
     ok(ids.map((id) => ({ member: id, heir: 'a', by: 'key', signature: 'AAAA' })));
   await removeDestroyed(
-    { client: clientOf(state), runDir, log, signForce, revoke: vi.fn() },
+    { client: clientOf(state), runDir, log, signForceForget, revoke: vi.fn() },
     twoLost,
   );
   return forget.mock.calls;

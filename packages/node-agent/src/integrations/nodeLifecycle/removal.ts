@@ -23,12 +23,12 @@ import {
 import { readPlan, readView, type View } from './view.ts';
 
 /** What a removal needs. */
-export interface Remover {
+export interface RemovalContext {
   readonly client: KubernetesClient;
   readonly runDir: string;
   readonly log: Log;
   /** Signs an authority's orders to force-forget these members, with the agent of `status` as the heir. */
-  signForce(
+  signForceForget(
     status: Status,
     members: readonly MemberId[],
   ): Promise<Result<readonly Encoded<GiveUpOrder>[]>>;
@@ -49,10 +49,10 @@ export async function dueSteps(
 
 /** Sends the orders that are due, and returns what holds up the others. Codes: those of the client and the agent. */
 export async function removeDestroyed(
-  remover: Remover,
+  context: RemovalContext,
   { roster }: View,
 ): Promise<Result<readonly string[]>> {
-  const { client, runDir } = remover;
+  const { client, runDir } = context;
   const pods = await readPodAddresses(client);
   if (!pods.ok) return pods;
   const nodes = await readNodes(client);
@@ -66,15 +66,15 @@ export async function removeDestroyed(
   for (const { action, members } of steps.value) {
     const [member = ''] = members;
     if (action === 'force-forget')
-      results.push(await forceForget(remover, view.value, members, live));
-    else if (action === 'revoke') results.push(await remover.revoke(member));
-    else results.push(await forget(remover, member, live));
+      results.push(await forceForget(context, view.value, members, live));
+    else if (action === 'revoke') results.push(await context.revoke(member));
+    else results.push(await forget(context, member, live));
   }
   return ok(results.flatMap((result) => (result.ok ? [] : result.error.message)));
 }
 
 async function forget(
-  { runDir, log }: Remover,
+  { runDir, log }: RemovalContext,
   member: MemberId,
   live: readonly PodAddress[],
 ): Promise<Result<unknown>> {
@@ -82,16 +82,16 @@ async function forget(
   if (!report.ok) return report;
   const { state, preview, name, message } = report.value;
   if (state === 'running') return report;
-  if (preview?.obstacle !== undefined) return notRemoved(report.value, preview.obstacle);
-  const begun = await callAgent(runDir, 'POST /v1/forget', { member, now: true });
-  if (!begun.ok) return begun;
-  if (state === 'refused') return notRemoved(report.value, `${message}`);
+  if (preview?.obstacle !== undefined) return removalRefusal(report.value, preview.obstacle);
+  const started = await callAgent(runDir, 'POST /v1/forget', { member, now: true });
+  if (!started.ok) return started;
+  if (state === 'refused') return removalRefusal(report.value, `${message}`);
   log.info({ member, name }, `forgetting ${name}: its Node was deleted or replaced`);
-  return begun;
+  return started;
 }
 
 async function forceForget(
-  { runDir, log, signForce }: Remover,
+  { runDir, log, signForceForget }: RemovalContext,
   view: View,
   members: readonly MemberId[],
   live: readonly PodAddress[],
@@ -104,18 +104,18 @@ async function forceForget(
   }
   const [first] = reports;
   if (first === undefined) return ok(undefined);
-  const orders = await signForce(view.status, members);
+  const orders = await signForceForget(view.status, members);
   if (!orders.ok) return orders;
   // The lost members may have held down space of earlier ones. That can end only if those were destroyed too.
   const allDestroyed = view.members.every((each) => !each.isGone || view.deleted.has(each.member));
   const unsafe = { orders: orders.value, allDestroyed };
   const request = { member: first.member, now: true, unsafe };
-  const begun = await callAgent(runDir, 'POST /v1/forget', request);
-  if (!begun.ok) return begun;
-  if (begun.value.state === 'refused') return notRemoved(first, `${begun.value.message}`);
+  const started = await callAgent(runDir, 'POST /v1/forget', request);
+  if (!started.ok) return started;
+  if (started.value.state === 'refused') return removalRefusal(first, `${started.value.message}`);
   const names = reports.map(nameOrId).join(', ');
   log.info({ members }, `force-forgetting ${names}: a quorum was lost with their Nodes`);
-  return begun;
+  return started;
 }
 
 /** Refuses a member that shows any sign of use. Code: `refused`. */
@@ -127,14 +127,15 @@ async function checkRemovable(
   const report = await callAgent(runDir, 'GET /v1/forget', { member });
   if (!report.ok) return report;
   const { isConnected, answers, durable, owned } = report.value;
-  if (isConnected || answers !== undefined) return notRemoved(report.value, 'its agent answers');
-  if (durable) return notRemoved(report.value, 'it has durable addresses');
+  if (isConnected || answers !== undefined)
+    return removalRefusal(report.value, 'its agent answers');
+  if (durable) return removalRefusal(report.value, 'it has durable addresses');
   const prefixes = owned.map(({ prefix }) => prefixOf(prefix));
   const pod = live.find(({ address }) => prefixes.some((prefix) => contains(prefix, address)));
   if (pod === undefined) return report;
-  return notRemoved(report.value, `the pod ${pod.holder} has one of its addresses`);
+  return removalRefusal(report.value, `the pod ${pod.holder} has one of its addresses`);
 }
 
-function notRemoved(report: ForgetReport, why: string): Result<never> {
+function removalRefusal(report: ForgetReport, why: string): Result<never> {
   return refuse('refused', `${nameOrId(report)} is not forgotten yet: ${why}`);
 }

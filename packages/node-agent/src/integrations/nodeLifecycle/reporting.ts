@@ -6,15 +6,15 @@ import type { NodeAlarm } from '../../contract/status.ts';
 import { createAlarmPoll, createReporter } from '../controller/index.ts';
 import type { KubernetesClient, NodePods, Nodes } from '../kubernetes/index.ts';
 import { type Verdicts, writeConditions } from './conditions.ts';
-import { createGrace, type Examiner, examine, examineBlind } from './health.ts';
-import { unusedNetworks } from './podNetwork.ts';
+import { createDebouncer, examineNodes, examineWithoutView, type HealthContext } from './health.ts';
+import { unusedNetworkFindings } from './podNetwork.ts';
 import type { View } from './view.ts';
 
 /** The minimum time between writes of one series of Events. */
-const quietMs = 60_000;
+const minEventIntervalMs = 60_000;
 
 /** What the manager's other jobs know. */
-interface Known {
+interface ReportInput {
   readonly nodes: Nodes;
   readonly view: View | undefined;
   readonly pods: ReadonlyMap<string, NodePods>;
@@ -24,29 +24,41 @@ interface Known {
 /** Returns a function that reports once. The codes of its results are those of the client. */
 export function createReporting(
   client: KubernetesClient,
-  examiner: Examiner,
+  context: HealthContext,
   signal: AbortSignal,
-): (known: Known) => Promise<{ readonly events: Result<void>; readonly conditions: Result<void> }> {
-  const report = createReporter(client, quietMs);
-  const grace = createGrace();
+): (
+  input: ReportInput,
+) => Promise<{ readonly events: Result<void>; readonly conditions: Result<void> }> {
+  const report = createReporter(client, minEventIntervalMs);
+  const debouncer = createDebouncer();
   const pollResults = new Map<MemberId, boolean>();
   const poll = createAlarmPoll(async (member) => {
     if (signal.aborted) return undefined;
-    const answer = await callAgent(examiner.runDir, 'GET /v1/node/alarms', { member });
+    const answer = await callAgent(context.runDir, 'GET /v1/node/alarms', { member });
     pollResults.set(member, answer.ok);
     return answer.ok ? answer.value : undefined;
   });
-  const verdictsOf = ({ nodes, view, pods }: Known): Promise<Verdicts> => {
-    if (view === undefined) return examineBlind(examiner, nodes);
-    const runtimes = unusedNetworks(pods, nodes, view.status.pools, Date.now(), examiner.commands);
+  const verdictsOf = ({ nodes, view, pods }: ReportInput): Promise<Verdicts> => {
+    if (view === undefined) return examineWithoutView(context, nodes);
+    const runtimeFindings = unusedNetworkFindings(
+      pods,
+      nodes,
+      view.status.pools,
+      Date.now(),
+      context.commands,
+    );
     pollResults.set(view.status.member, true);
-    return examine(examiner, view, { pollResults, suspects: grace.suspects(), runtimes });
+    return examineNodes(context, view, {
+      pollResults,
+      suspects: debouncer.suspects(),
+      runtimes: runtimeFindings,
+    });
   };
-  return async (known) => {
-    const { nodes, view, problems } = known;
+  return async (input) => {
+    const { nodes, view, problems } = input;
     pollResults.clear();
     const alarms = new Map(view ? await poll(view.status) : []);
-    const verdicts = grace.settle(await verdictsOf(known), nodes, performance.now());
+    const verdicts = debouncer.settle(await verdictsOf(input), nodes, performance.now());
     const add = (name: string, problem: NodeAlarm): unknown =>
       alarms.set(name, [...(alarms.get(name) ?? []), problem]);
     for (const [name, problem] of problems) add(name, problem);

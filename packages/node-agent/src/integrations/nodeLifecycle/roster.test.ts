@@ -59,7 +59,7 @@ test.each([
 ])('a restored roster judges a new Node that has %s of a member', (_, facts, self, uids) => {
   const machine = { machineId: 'm', address: '192.0.2.2' };
   const bindings = threeNodes.bindings.map((each) => ({ ...each, ...machine }));
-  const node = { uid: 'b2', isDraining: false, isOut: false, isLeaving: false, ...facts };
+  const node = { uid: 'b2', isDraining: false, isOutOfService: false, isLeaving: false, ...facts };
   const adopted = adoptRoster({ ...threeNodes, bindings }, new Map([['b', node]]), self);
   expect(adopted?.bindings.map(({ uid }) => uid)).toEqual(uids);
 });

@@ -42,20 +42,20 @@ export interface Observation {
 }
 
 /** The members that answer or, in a large cluster, that this node has not tried to reach. */
-export function answeringIn({ member, peers }: Status): ReadonlySet<MemberId> {
+export function reachableMembers({ member, peers }: Status): ReadonlySet<MemberId> {
   const others = peers.filter(({ connected, apart }) => connected || apart);
   return new Set([member, ...others.map((peer) => peer.member)]);
 }
 
 /** Returns the roster after an observation. That of another cluster is discarded. */
-export function updateRoster(stored: Roster | undefined, seen: Observation): Roster {
-  const { status, members, nodes } = seen;
+export function updateRoster(stored: Roster | undefined, observation: Observation): Roster {
+  const { status, members, nodes } = observation;
   const before = stored?.network === status.network ? stored.bindings : [];
   const bindings = new Map(before.map((binding) => [binding.member, binding]));
-  const answering = answeringIn(status);
+  const reachable = reachableMembers(status);
   for (const { member, name, isGone } of members) {
     const [node, known] = [nodes.get(name), bindings.get(member)];
-    if (node === undefined || isGone || (known && !answering.has(member))) continue;
+    if (node === undefined || isGone || (known && !reachable.has(member))) continue;
     const generation = known?.generation ?? nextGeneration(before, name);
     const { uid, machineId, address } = node;
     bindings.set(member, { member, name, uid, machineId, address, generation });
@@ -66,48 +66,58 @@ export function updateRoster(stored: Roster | undefined, seen: Observation): Ros
       [...members, ...status.peers, ...(status.pins ?? [])].map((each) => each.member),
     );
     for (const { member } of before)
-      if (!listed.has(member) && !seen.unknown?.includes(member)) bindings.delete(member);
+      if (!listed.has(member) && !observation.unknown?.includes(member)) bindings.delete(member);
   }
-  const earlier = status.state !== 'ready' && before.length > 0 ? stored?.remainder : undefined;
-  const remainder = remainderOf(status, bindings) ?? earlier;
-  const unstarted = unstartedIn(stored, seen);
+  const storedRemainder =
+    status.state !== 'ready' && before.length > 0 ? stored?.remainder : undefined;
+  const remainder = describeRemainder(status, bindings) ?? storedRemainder;
+  const unstarted = unstartedMembers(stored, observation);
   return { network: status.network, bindings: [...bindings.values()], unstarted, remainder };
 }
 
-function unstartedIn(stored: Roster | undefined, seen: Observation): Roster['unstarted'] {
-  const unnamed = seen.members.filter(({ name, isGone }) => name === '' && !isGone);
+function unstartedMembers(
+  stored: Roster | undefined,
+  observation: Observation,
+): Roster['unstarted'] {
+  const unnamed = observation.members.filter(({ name, isGone }) => name === '' && !isGone);
   if (unnamed.length === 0) return undefined;
-  const vacant = vacantNodes(seen);
+  const memberlessUids = nodesWithoutMember(observation);
   return Object.fromEntries(
-    unnamed.map(({ member }) => [member, stored?.unstarted?.[member] ?? vacant]),
+    unnamed.map(({ member }) => [member, stored?.unstarted?.[member] ?? memberlessUids]),
   );
 }
 
 /** The uids of the Nodes on which no member answers. */
-function vacantNodes({ status, members, nodes }: Observation): readonly string[] {
-  const answering = answeringIn(status);
-  const taken = new Set(
-    members.filter(({ member }) => answering.has(member)).map(({ name }) => name),
+function nodesWithoutMember({ status, members, nodes }: Observation): readonly string[] {
+  const reachable = reachableMembers(status);
+  const occupied = new Set(
+    members.filter(({ member }) => reachable.has(member)).map(({ name }) => name),
   );
-  return [...nodes].filter(([name]) => !taken.has(name)).map(([, { uid }]) => uid);
+  return [...nodes].filter(([name]) => !occupied.has(name)).map(([, { uid }]) => uid);
 }
 
 /** The members that never started and never will: one of their possible Nodes was deleted, and the rest have other members. */
-function abandonedIn({ unstarted = {} }: Roster, seen: Observation): readonly MemberId[] {
-  const existing = new Set([...seen.nodes.values()].map(({ uid }) => uid));
-  const vacant = new Set(vacantNodes(seen));
+function abandonedMembers(
+  { unstarted = {} }: Roster,
+  observation: Observation,
+): readonly MemberId[] {
+  const existing = new Set([...observation.nodes.values()].map(({ uid }) => uid));
+  const memberlessUids = new Set(nodesWithoutMember(observation));
   return Object.entries(unstarted)
     .filter(([, uids]) => uids.some((uid) => !existing.has(uid)))
-    .filter(([, uids]) => !uids.some((uid) => vacant.has(uid)))
+    .filter(([, uids]) => !uids.some((uid) => memberlessUids.has(uid)))
     .map(([member]) => member);
 }
 
 function nextGeneration(bindings: readonly Binding[], name: string): number {
-  const namesakes = bindings.filter((binding) => binding.name === name);
-  return 1 + Math.max(0, ...namesakes.map(({ generation }) => generation));
+  const sameName = bindings.filter((binding) => binding.name === name);
+  return 1 + Math.max(0, ...sameName.map(({ generation }) => generation));
 }
 
-function remainderOf(status: Status, bindings: ReadonlyMap<MemberId, Binding>): string | undefined {
+function describeRemainder(
+  status: Status,
+  bindings: ReadonlyMap<MemberId, Binding>,
+): string | undefined {
   const { peers, pools, pins = [], sharedNames, migrations = [] } = status;
   const outsider = [...peers, ...pins].find(({ member }) => !bindings.has(member));
   if (outsider !== undefined) return `a member without a Node (${outsider.member})`;
@@ -153,7 +163,7 @@ export function isReinstalled({ name, machineId }: Binding, nodes: Nodes): boole
 }
 
 /** The latest member of each existing Node, if the agent does not list it. It is retired, or the agent has missed its join. */
-export function unlistedIn(
+export function unlistedBindings(
   stored: Roster | undefined,
   { status, members, nodes }: Observation,
 ): readonly Binding[] {
@@ -166,10 +176,10 @@ export function unlistedIn(
 }
 
 /** The members whose Node was deleted, or has returned with an empty disk and so as another member. */
-export function deletedIn(roster: Roster, seen: Observation): ReadonlySet<MemberId> {
+export function deletedMembers(roster: Roster, observation: Observation): ReadonlySet<MemberId> {
   const { bindings } = roster;
-  const { status, members, nodes } = seen;
-  const answering = answeringIn(status);
+  const { status, members, nodes } = observation;
+  const reachable = reachableMembers(status);
   const connected = new Set(members.filter((each) => each.connected).map(({ member }) => member));
   const byName = new Map<string, readonly Binding[]>();
   for (const each of bindings) byName.set(each.name, [...(byName.get(each.name) ?? []), each]);
@@ -178,8 +188,11 @@ export function deletedIn(roster: Roster, seen: Observation): ReadonlySet<Member
     (byName.get(name) ?? []).some((other) =>
       other.generation === generation
         ? connected.has(other.member)
-        : other.generation > generation && answering.has(other.member),
+        : other.generation > generation && reachable.has(other.member),
     );
   const deleted = bindings.filter((each) => hasLostNode(each, nodes) || isReplaced(each));
-  return new Set([...deleted.map(({ member }) => member), ...abandonedIn(roster, seen)]);
+  return new Set([
+    ...deleted.map(({ member }) => member),
+    ...abandonedMembers(roster, observation),
+  ]);
 }

@@ -5,12 +5,12 @@
 import { gunzipSync, gzipSync } from 'node:zlib';
 import { ok, type Result } from '@hedgerow/core';
 import * as z from 'zod';
-import { type MemoryStore, memoryIn } from '../controller/index.ts';
+import { parseTimers, type TimerStore } from '../controller/index.ts';
 import {
   type KubernetesClient,
   openSecret,
   type Secret,
-  valueIn,
+  secretValue,
   writeValue,
 } from '../kubernetes/index.ts';
 import type { Roster } from './roster.ts';
@@ -20,7 +20,7 @@ const dataKey = 'roster.json.gz';
 
 const timersKey = 'timers.json';
 
-const shape = z.object({
+const rosterSchema = z.object({
   network: z.string(),
   bindings: z.array(
     z.object({
@@ -38,32 +38,36 @@ const shape = z.object({
 });
 
 /** The Secret as it was read. A damaged roster reads as none, so the manager then removes nothing. */
-interface Stored {
+interface StoredRoster {
   readonly secret: Secret;
   readonly roster: Roster | undefined;
   /** False if the roster was written into another Secret, or by 0.5.0. Its Nodes may then be those of another Kubernetes cluster. */
-  readonly isHome: boolean;
+  readonly isOfThisCluster: boolean;
 }
 
 /** The name of the roster's Secret. */
-export function rosterSecretOf(joinSecret: string): string {
+export function rosterSecretName(joinSecret: string): string {
   return `${joinSecret}-roster`;
 }
 
 /** Reads the roster, and creates its Secret if that is missing. Codes: those of the client. */
-export async function readRoster(client: KubernetesClient, name: string): Promise<Result<Stored>> {
+export async function readRoster(
+  client: KubernetesClient,
+  name: string,
+): Promise<Result<StoredRoster>> {
   const secret = await openSecret(client, name);
   if (!secret.ok) return secret;
-  const found = rosterIn(secret.value);
-  if (found === undefined) return ok({ secret: secret.value, roster: undefined, isHome: true });
+  const found = parseRoster(secret.value);
+  if (found === undefined)
+    return ok({ secret: secret.value, roster: undefined, isOfThisCluster: true });
   const { home, ...roster } = found;
-  return ok({ secret: secret.value, roster, isHome: home === secret.value.metadata.uid });
+  return ok({ secret: secret.value, roster, isOfThisCluster: home === secret.value.metadata.uid });
 }
 
 /** Stores the roster as that of this Kubernetes cluster, or removes it. Refused as `conflict` if the Secret has changed since it was read. */
 export function writeRoster(
   client: KubernetesClient,
-  { secret }: Stored,
+  { secret }: StoredRoster,
   roster: Roster | undefined,
 ): Promise<Result<void>> {
   const stored = roster && gzipSync(JSON.stringify({ ...roster, home: secret.metadata.uid }));
@@ -71,28 +75,30 @@ export function writeRoster(
 }
 
 /** Keeps the timers of `--forget-deleted-after` beside the roster. It writes only if they have changed. */
-export function openTimers(client: KubernetesClient, name: string): MemoryStore {
-  let seen: Secret | undefined;
+export function openTimers(client: KubernetesClient, name: string): TimerStore {
+  let lastSecret: Secret | undefined;
   return {
     async read() {
       const read = await openSecret(client, name);
       if (!read.ok) return read;
-      seen = read.value;
-      return ok(memoryIn(valueIn(seen, timersKey)?.toString(), seen.metadata.uid));
+      lastSecret = read.value;
+      return ok(
+        parseTimers(secretValue(lastSecret, timersKey)?.toString(), lastSecret.metadata.uid),
+      );
     },
-    async hold(memory) {
-      if (seen === undefined) return ok(false);
-      const text = JSON.stringify({ ...memory, home: seen.metadata.uid });
-      const written = await writeValue(client, seen, timersKey, text);
+    async write(memory) {
+      if (lastSecret === undefined) return ok(false);
+      const text = JSON.stringify({ ...memory, home: lastSecret.metadata.uid });
+      const written = await writeValue(client, lastSecret, timersKey, text);
       if (written.ok) return ok(true);
       return written.error.code === 'conflict' ? ok(false) : written;
     },
   };
 }
 
-function rosterIn(secret: Secret): z.infer<typeof shape> | undefined {
+function parseRoster(secret: Secret): z.infer<typeof rosterSchema> | undefined {
   try {
-    return shape.parse(JSON.parse(`${gunzipSync(valueIn(secret, dataKey) ?? '')}`));
+    return rosterSchema.parse(JSON.parse(`${gunzipSync(secretValue(secret, dataKey) ?? '')}`));
   } catch {
     return undefined;
   }

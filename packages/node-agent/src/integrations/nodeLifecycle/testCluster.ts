@@ -3,7 +3,7 @@ import { ok, type Result, refuse } from '@hedgerow/core';
 import { testAgent } from '../../api/testAgent.ts';
 import type { MemberReport } from '../../contract/members.ts';
 import type { KubernetesClient, Nodes } from '../kubernetes/index.ts';
-import { deletedIn, type Roster, updateRoster } from './roster.ts';
+import { deletedMembers, type Roster, updateRoster } from './roster.ts';
 import type { View } from './view.ts';
 
 /** A member whose name is the first letter of its id. `a` is the manager's own. */
@@ -31,7 +31,7 @@ export function viewOf(
   uids: readonly string[],
   stored?: Roster,
 ): View {
-  const facts = { machineId: '', isDraining: false, isOut: false, isLeaving: false };
+  const facts = { machineId: '', isDraining: false, isOutOfService: false, isLeaving: false };
   const nodes: Nodes = new Map(uids.map((uid) => [uid.charAt(0), { ...facts, uid }]));
   const peers = others
     .filter(({ isGone }) => !isGone)
@@ -39,7 +39,7 @@ export function viewOf(
   const status = { ...testAgent.status(), member: 'a', name: 'a', upMs: 60_000, peers };
   const seen = { status, members: [member('a'), ...others], nodes };
   const roster = updateRoster(stored, seen);
-  return { ...seen, roster, deleted: deletedIn(roster, seen) };
+  return { ...seen, roster, deleted: deletedMembers(roster, seen) };
 }
 
 /** The roster of the members and Nodes `a`, `b` and `c`. */

@@ -7,16 +7,16 @@ import { familyOf } from '../../support/addresses.ts';
 import { answersTcp } from '../../support/answersTcp.ts';
 
 /** `filtered`: packets reach the node, but its pods do not answer. `untested`: the node has no address to test. */
-export type Traffic = 'carried' | 'filtered' | 'dropped' | 'untested';
+export type TrafficResult = 'carried' | 'filtered' | 'dropped' | 'untested';
 
 const traceroutePort = 33434;
-const replyMs = 1_000;
+const replyTimeoutMs = 1_000;
 
 /** Tests the addresses that a member reports. A host's firewall may admit only the agents' `port`. Never rejects. */
 export async function testTraffic(
   { tunnel, containers }: NodeHealth,
   port: number,
-): Promise<Traffic> {
+): Promise<TrafficResult> {
   if (await anyAnswers(containers)) return 'carried';
   const hasTunnel = (await anyAnswers(tunnel)) || (await anyAnswers(tunnel, port));
   const [container] = containers;
@@ -36,19 +36,19 @@ async function anyAnswers(addresses: readonly string[], port?: number): Promise<
  */
 async function reachesNextHop(address: string): Promise<boolean> {
   const family = familyOf(address);
-  const before = expiredPackets(family);
+  const before = ttlExpiredCount(family);
   const socket = createSocket(`udp${family}`).on('error', () => undefined);
   socket.bind(() => {
     socket.setTTL(1);
     socket.send('', traceroutePort, address);
   });
-  await sleep(replyMs);
+  await sleep(replyTimeoutMs);
   socket.close();
-  return expiredPackets(family) > before;
+  return ttlExpiredCount(family) > before;
 }
 
 /** How many ICMP messages "time exceeded" this host has received. NaN if the kernel does not say. */
-function expiredPackets(family: 4 | 6): number {
+function ttlExpiredCount(family: 4 | 6): number {
   try {
     if (family === 6)
       return Number(/Icmp6InTimeExcds\s+(\d+)/.exec(readFileSync('/proc/net/snmp6', 'utf8'))?.[1]);

@@ -8,24 +8,24 @@ import type { MemberId } from '@hedgerow/core/crypto';
 import { callAgent } from '../../api/index.ts';
 import type { MemberReport } from '../../contract/members.ts';
 import type { RosterMember } from '../../contract/tokens.ts';
-import { type Observation, type Roster, unlistedIn } from './roster.ts';
+import { type Observation, type Roster, unlistedBindings } from './roster.ts';
 
 /** More members would not fit into one request. */
 const maxMembersPerRequest = 256;
 
 /** Returns the roster's members that still have their Node, and that the agent does not know. Codes: those of the agent. */
-export async function findUnknown(
+export async function findUnknownMembers(
   runDir: string,
   stored: Roster | undefined,
-  seen: Observation,
+  observation: Observation,
 ): Promise<Result<readonly MemberId[]>> {
   // All agents listen on one port.
-  const port = /\/tcp\/(\d+)/.exec(seen.status.listen.join())?.[1];
-  const unlisted = unlistedIn(stored, seen).slice(-maxMembersPerRequest);
-  const members = [...unlisted, ...shuffled(movedIn(seen))]
+  const port = /\/tcp\/(\d+)/.exec(observation.status.listen.join())?.[1];
+  const unlisted = unlistedBindings(stored, observation).slice(-maxMembersPerRequest);
+  const members = [...unlisted, ...shuffled(movedMembers(observation))]
     .slice(0, maxMembersPerRequest)
     .map(({ member, name }): RosterMember => {
-      const host = seen.nodes.get(name)?.address;
+      const host = observation.nodes.get(name)?.address;
       return host && port
         ? { member, address: `/ip${isIP(host)}/${host}/tcp/${port}` }
         : { member };
@@ -38,7 +38,7 @@ export async function findUnknown(
 }
 
 /** The members that are not connected, and whose Node has an address that they have not announced. */
-function movedIn({ members, nodes }: Observation): readonly MemberReport[] {
+function movedMembers({ members, nodes }: Observation): readonly MemberReport[] {
   return members.filter(({ name, connected, isGone, dial = [] }) => {
     const host = nodes.get(name)?.address;
     return !connected && !isGone && host && !dial.some((each) => each.split('/')[2] === host);

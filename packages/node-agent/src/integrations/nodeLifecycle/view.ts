@@ -6,8 +6,14 @@ import { minSilenceMs } from '@hedgerow/core/internal/recovery';
 import { callAgent } from '../../api/index.ts';
 import type { RemovalReport } from '../../contract/departures.ts';
 import type { Nodes } from '../kubernetes/index.ts';
-import { answeringIn, deletedIn, type Observation, type Roster, updateRoster } from './roster.ts';
-import { findUnknown } from './unknownMembers.ts';
+import {
+  deletedMembers,
+  type Observation,
+  type Roster,
+  reachableMembers,
+  updateRoster,
+} from './roster.ts';
+import { findUnknownMembers } from './unknownMembers.ts';
 
 /** An observation, and what follows from it. */
 export interface View extends Observation {
@@ -27,20 +33,20 @@ export async function readView(
   if (!members.ok) return members;
   if (!nodes.has(status.value.name))
     return refuse('other-nodes', `no Node has this agent's name, ${status.value.name}`);
-  const known = { status: status.value, members: members.value, nodes: new Map(nodes) };
-  const unknown = await findUnknown(runDir, stored, known);
+  const snapshot = { status: status.value, members: members.value, nodes: new Map(nodes) };
+  const unknown = await findUnknownMembers(runDir, stored, snapshot);
   if (!unknown.ok) return unknown;
-  const seen = { ...known, unknown: unknown.value };
-  const roster = updateRoster(stored, seen);
-  return ok({ ...seen, roster, deleted: deletedIn(roster, seen) });
+  const observation = { ...snapshot, unknown: unknown.value };
+  const roster = updateRoster(stored, observation);
+  return ok({ ...observation, roster, deleted: deletedMembers(roster, observation) });
 }
 
 /** The members, also departed ones, that have had time to reconnect and have not. */
-export function silentIn({ status, members }: Observation): ReadonlySet<MemberId> {
-  const answering = answeringIn(status);
+export function silentMembers({ status, members }: Observation): ReadonlySet<MemberId> {
+  const reachable = reachableMembers(status);
   const lastContactMs = new Map(status.peers.map((peer) => [peer.member, peer.lastHeardMs]));
   const isSilent = (member: MemberId): boolean =>
-    !answering.has(member) && (lastContactMs.get(member) ?? status.upMs) >= minSilenceMs;
+    !reachable.has(member) && (lastContactMs.get(member) ?? status.upMs) >= minSilenceMs;
   return new Set(members.map(({ member }) => member).filter(isSilent));
 }
 

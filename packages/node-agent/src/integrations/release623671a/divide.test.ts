@@ -2,7 +2,7 @@ import { must } from '@hedgerow/core';
 import { covers, prefixOf } from '@hedgerow/core/address';
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { checkFounding, divide } from './divide.ts';
+import { checkFounding, divideSpace } from './divide.ts';
 import { exportFormat, type NodeExport } from './nodeExport.ts';
 
 const blocks = Array.from({ length: 16 }, (_, at) => `10.0.0.${at * 16}/28`);
@@ -39,8 +39,8 @@ it('the upgrade from 0.1.0 gives each block to the node that uses it, or else ha
           reserve: partsOf(...reserve),
         }),
       );
-      const { founders } = must(divide(exports, []));
-      expect(must(divide(exports.toReversed(), [])).founders).toEqual(founders);
+      const { founders } = must(divideSpace(exports, []));
+      expect(must(divideSpace(exports.toReversed(), [])).founders).toEqual(founders);
       for (const [at, block] of blocks.entries()) {
         const owners = founders.filter(({ prefixes }) =>
           prefixes.some(({ prefix }) => covers(prefixOf(prefix), prefixOf(block))),
@@ -90,7 +90,7 @@ it.each([
     'unknown-member',
   ],
 ])('the upgrade from 0.1.0 refuses exports with %s', (_what, exports, gone, code) => {
-  expect(divide(exports, gone)).toMatchObject({ error: { code } });
+  expect(divideSpace(exports, gone)).toMatchObject({ error: { code } });
 });
 
 it('the upgrade from 0.1.0 needs no export of a member that any node knows to have left', () => {
@@ -98,7 +98,7 @@ it('the upgrade from 0.1.0 needs no export of a member that any node knows to ha
     exportOf('a', { members: [heard('c')] }),
     exportOf('b', { members: [heard('c', true)] }),
   ];
-  expect(must(divide(exports, [])).founders.map(({ member }) => member)).toEqual(['a', 'b']);
+  expect(must(divideSpace(exports, [])).founders.map(({ member }) => member)).toEqual(['a', 'b']);
 });
 
 it.each([

@@ -18,7 +18,7 @@ import { decodeGenesis, encodeGenesis, type Founder } from '@hedgerow/core/membe
 import { type NodeExport, type OldPool, type Part, prefixesIn } from './nodeExport.ts';
 
 /** The cluster that replaces one of release 0.1.0, with its space divided among the founders. */
-export interface Division {
+export interface SpaceDivision {
   readonly cluster: string;
   readonly network: string;
   readonly pools: readonly OldPool[];
@@ -34,23 +34,25 @@ type Member = Pick<NodeExport, 'member' | 'name'>;
  * of members without an export, which the operator confirms to be off. Codes: `input`, `unknown-member`,
  * `exports-missing`, `exports-conflict`.
  */
-export function divide(
+export function divideSpace(
   unsorted: readonly NodeExport[],
   stoppedMembers: readonly string[],
-): Result<Division> {
+): Result<SpaceDivision> {
   const exports = unsorted.toSorted((a, b) => (a.member < b.member ? -1 : 1));
   const [first] = exports;
   if (first === undefined) return refuse('input', 'Specify the export of each host.');
   const refused =
-    checkSet(first, exports) ?? checkComplete(exports, stoppedMembers) ?? checkBlocks(exports);
+    checkSameCluster(first, exports) ??
+    checkComplete(exports, stoppedMembers) ??
+    checkBlocks(exports);
   if (refused !== undefined) return refused;
   const founders = exports.map(({ member, name }) => ({ member, name, prefixes: [] as Part[] }));
   const unclaimed: Part[] = [];
   for (const pool of first.pools) {
-    const { shares, left } = dividePool(pool, exports);
+    const { shares, unassigned } = dividePool(pool, exports);
     const partOf = (prefix: Prefix): Part => ({ pool: pool.name, prefix: formatPrefix(prefix) });
-    shares[0]?.push(...left);
-    unclaimed.push(...left.map(partOf));
+    shares[0]?.push(...unassigned);
+    unclaimed.push(...unassigned.map(partOf));
     for (const [at, share] of shares.entries())
       founders[at]?.prefixes.push(...mergePrefixes(share).map(partOf));
   }
@@ -60,14 +62,14 @@ export function divide(
 
 /** Refuses a cluster that exceeds the limits of a genesis on founders, prefixes or bytes. Code: `too-large`. */
 export function checkFounding(
-  { cluster, pools }: Pick<Division, 'cluster' | 'pools'>,
+  { cluster, pools }: Pick<SpaceDivision, 'cluster' | 'pools'>,
   founders: readonly Founder[],
 ): Result<unknown> {
   const authorities = founders.slice(0, 1).map(({ member }) => member);
-  const trial = { cluster, pools, founders, authorities, nonce: '0'.repeat(32) };
-  const read = decodeGenesis(encodeGenesis(trial));
+  const trialGenesis = { cluster, pools, founders, authorities, nonce: '0'.repeat(32) };
+  const read = decodeGenesis(encodeGenesis(trialGenesis));
   if (read.ok) return read;
-  return unchanged(
+  return refuseUnchanged(
     'too-large',
     `This cluster does not fit into a new genesis: ${read.error.message}.`,
   );
@@ -76,30 +78,33 @@ export function checkFounding(
 function dividePool(
   pool: OldPool,
   exports: readonly NodeExport[],
-): { readonly shares: readonly Prefix[][]; readonly left: readonly Prefix[] } {
+): { readonly shares: readonly Prefix[][]; readonly unassigned: readonly Prefix[] } {
   const shares = exports.map((): Prefix[] => []);
-  let taken: readonly Prefix[] = [];
+  let assigned: readonly Prefix[] = [];
   for (const rank of ['blocks', 'holdDown', 'reserve'] as const) {
     for (const [at, exported] of exports.entries()) {
-      const named = mergePrefixes(prefixesIn(pool.name, exported[rank]));
-      shares[at]?.push(...named.flatMap((prefix) => subtract(prefix, taken)));
-      taken = mergePrefixes([...taken, ...named]);
+      const claimed = mergePrefixes(prefixesIn(pool.name, exported[rank]));
+      shares[at]?.push(...claimed.flatMap((prefix) => subtract(prefix, assigned)));
+      assigned = mergePrefixes([...assigned, ...claimed]);
     }
   }
-  return { shares, left: subtract(prefixOf(pool.prefix), taken) };
+  return { shares, unassigned: subtract(prefixOf(pool.prefix), assigned) };
 }
 
-function checkSet(first: NodeExport, exports: readonly NodeExport[]): Result<never> | undefined {
+function checkSameCluster(
+  first: NodeExport,
+  exports: readonly NodeExport[],
+): Result<never> | undefined {
   for (const [at, each] of exports.entries()) {
     if (each.network !== first.network)
-      return unchanged(
+      return refuseUnchanged(
         'input',
-        `The exports of ${called(first)} and ${called(each)} are of two clusters. Import one cluster at a time.`,
+        `The exports of ${memberLabel(first)} and ${memberLabel(each)} are of two clusters. Import one cluster at a time.`,
       );
     if (each.member === exports[at - 1]?.member)
-      return unchanged(
+      return refuseUnchanged(
         'input',
-        `Two exports are of ${called(each)}. Specify one file for each host.`,
+        `Two exports are of ${memberLabel(each)}. Specify one file for each host.`,
       );
   }
   return undefined;
@@ -114,32 +119,35 @@ function checkComplete(
   stoppedMembers: readonly string[],
 ): Result<never> | undefined {
   const knownMembers = exports.flatMap(({ members }) => members);
-  const ended = new Set(knownMembers.filter(({ isGone }) => isGone).map(({ member }) => member));
-  const forgotten = exports.find(({ member }) => ended.has(member));
+  const departed = new Set(knownMembers.filter(({ isGone }) => isGone).map(({ member }) => member));
+  const forgotten = exports.find(({ member }) => departed.has(member));
   if (forgotten !== undefined) {
-    const why = `${called(forgotten)} was forgotten, and other hosts own its space.`;
-    return unchanged('exports-conflict', `${why} Stop its containers, and leave out its export.`);
+    const why = `${memberLabel(forgotten)} was forgotten, and other hosts own its space.`;
+    return refuseUnchanged(
+      'exports-conflict',
+      `${why} Stop its containers, and leave out its export.`,
+    );
   }
   const missing = new Map<string, Member>();
   for (const { member, name } of knownMembers) {
-    if (ended.has(member) || exports.some((each) => each.member === member)) continue;
+    if (departed.has(member) || exports.some((each) => each.member === member)) continue;
     missing.set(member, { member, name: name || (missing.get(member)?.name ?? '') });
   }
   for (const nameOrId of new Set(stoppedMembers)) {
-    const [meant, other] = [...missing.values()].filter(
+    const [match, other] = [...missing.values()].filter(
       ({ member, name }) => nameOrId === member || nameOrId === name,
     );
-    if (meant === undefined || other !== undefined) {
+    if (match === undefined || other !== undefined) {
       const why =
-        meant === undefined ? 'no host that lacks an export' : 'several hosts: use the member id';
-      return unchanged('unknown-member', `--gone ${nameOrId} names ${why}.`);
+        match === undefined ? 'no host that lacks an export' : 'several hosts: use the member id';
+      return refuseUnchanged('unknown-member', `--gone ${nameOrId} names ${why}.`);
     }
-    missing.delete(meant.member);
+    missing.delete(match.member);
   }
   if (missing.size === 0) return undefined;
-  return unchanged(
+  return refuseUnchanged(
     'exports-missing',
-    `There is no export of ${[...missing.values()].map(called).join(', ')}. A host without one may still allocate addresses. ` +
+    `There is no export of ${[...missing.values()].map(memberLabel).join(', ')}. A host without one may still allocate addresses. ` +
       'Run "hedgerow import 623671a --export FILE --yes" there and add the file. If the machine is permanently off, name it with --gone.',
   );
 }
@@ -151,9 +159,9 @@ function checkBlocks(exports: readonly NodeExport[]): Result<never> | undefined 
       const other = users.get(prefix);
       users.set(prefix, each);
       if (other === undefined || other === each) continue;
-      return unchanged(
+      return refuseUnchanged(
         'exports-conflict',
-        `${called(other)} and ${called(each)} both use the block ${prefix}, so its addresses may be live twice already. ` +
+        `${memberLabel(other)} and ${memberLabel(each)} both use the block ${prefix}, so its addresses may be live twice already. ` +
           'Stop the containers of one of the two and power it off, leave out its export, and name it with --gone.',
       );
     }
@@ -161,10 +169,10 @@ function checkBlocks(exports: readonly NodeExport[]): Result<never> | undefined 
   return undefined;
 }
 
-function called({ member, name }: Member): string {
+function memberLabel({ member, name }: Member): string {
   return name === '' ? member : `${name} (${member})`;
 }
 
-function unchanged(code: string, message: string): Result<never> {
+function refuseUnchanged(code: string, message: string): Result<never> {
   return refuse(code, `${message} Nothing was changed.`);
 }

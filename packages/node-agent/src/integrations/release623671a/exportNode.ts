@@ -7,7 +7,7 @@ import type { Founder } from '@hedgerow/core/membership';
 import { databasePath, durably, exportedSchema } from '../../store/index.ts';
 import { checkFounding } from './divide.ts';
 import { type NodeExport, prefixesIn } from './nodeExport.ts';
-import { type Places, withOldNode } from './oldNode.ts';
+import { type NodeDirectories, withOldNode } from './oldNode.ts';
 import { convertRunDirectory } from './oldRunDirectory.ts';
 
 /** The content of a 0.1.0 node's export file, and the number of live addresses on that node. */
@@ -18,17 +18,17 @@ export interface ExportPlan {
 
 /**
  * Exports what a node of release 0.1.0 owns. It first marks the database so that no old agent can start, because that
- * agent could transfer blocks and make the export wrong. With `isDry` it only reads. It may be repeated. Codes: those
+ * agent could transfer blocks and make the export wrong. With `isDryRun` it only reads. It may be repeated. Codes: those
  * of `withOldNode` and `checkFounding`.
  */
-export function exportNode(places: Places, isDry: boolean): Promise<Result<ExportPlan>> {
-  return withOldNode(places, ({ database, place, exported, addresses }) => {
-    const fits = checkFounding(exported, foundersSeenFrom(exported));
-    if (!fits.ok) return fits;
-    if (isDry) return ok({ exported, addresses });
+export function exportNode(dirs: NodeDirectories, isDryRun: boolean): Promise<Result<ExportPlan>> {
+  return withOldNode(dirs, ({ database, runPaths, exported, addresses }) => {
+    const foundingCheck = checkFounding(exported, foundersSeenFrom(exported));
+    if (!foundingCheck.ok) return foundingCheck;
+    if (isDryRun) return ok({ exported, addresses });
     const markExported = (): void => database.exec(`PRAGMA user_version = ${exportedSchema}`);
-    const marked = durably(database, databasePath(places.stateDir), markExported);
-    const converted = marked.ok ? convertRunDirectory(place, exported) : marked;
+    const marked = durably(database, databasePath(dirs.stateDir), markExported);
+    const converted = marked.ok ? convertRunDirectory(runPaths, exported) : marked;
     return converted.ok ? ok({ exported, addresses }) : converted;
   });
 }

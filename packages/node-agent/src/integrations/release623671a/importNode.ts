@@ -29,9 +29,9 @@ import {
 } from '../../store/index.ts';
 import { linkDurably, removeDurably, renameDurably } from '../../support/disk.ts';
 import { fileErrorText } from '../../support/fileErrorText.ts';
-import { checkFounding, type Division } from './divide.ts';
+import { checkFounding, type SpaceDivision } from './divide.ts';
 import { type NodeExport, prefixesIn } from './nodeExport.ts';
-import { type OldNode, type Places, withOldNode } from './oldNode.ts';
+import { type NodeDirectories, type OldNode, withOldNode } from './oldNode.ts';
 import { convertRunDirectory } from './oldRunDirectory.ts';
 
 /** A node of release 0.1.0 that has become a member of the cluster that replaces its old one. */
@@ -41,47 +41,47 @@ export interface Imported extends Born {
   readonly addresses: number;
 }
 
-/** Founds the new cluster on this node. With `isDry` it only checks, and `network` is the old cluster's. */
+/** Founds the new cluster on this node. With `isDryRun` it only checks, and `network` is the old cluster's. */
 export function foundFromExports(
-  places: Places,
-  { cluster, network, pools, founders }: Division,
-  isDry: boolean,
+  dirs: NodeDirectories,
+  { cluster, network, pools, founders }: SpaceDivision,
+  isDryRun: boolean,
 ): Promise<Result<Imported>> {
-  return withOldNode(places, (node) => {
+  return withOldNode(dirs, (node) => {
     const { exported } = node;
     if (exported.network !== network || !founders.some(({ member }) => member === exported.member))
       return refuse(
         'input',
         'None of the exports is of this host. Run the command on one of their hosts. Nothing was changed.',
       );
-    const named = founders.map(({ member, prefixes }) => ({ member, prefixes }));
-    const fits = checkFounding({ cluster, pools }, named);
-    if (!fits.ok) return fits;
+    const genesisFounders = founders.map(({ member, prefixes }) => ({ member, prefixes }));
+    const foundingCheck = checkFounding({ cluster, pools }, genesisFounders);
+    if (!foundingCheck.ok) return foundingCheck;
     // Use an existing authority key, as `init` does. It is the operator's own, or was left by a run that was killed.
     const authorityKey = authorityKeyPath(node.stateDir);
     const keyOption = existsSync(authorityKey) ? { authorityKey } : {};
-    return importNode(node, isDry, (stateDir) =>
-      initCluster({ stateDir, cluster, pools, founders: named, ...keyOption }),
+    return importNode(node, isDryRun, (stateDir) =>
+      initCluster({ stateDir, cluster, pools, founders: genesisFounders, ...keyOption }),
     );
   });
 }
 
 /**
- * Joins the cluster that another node founded from the exports of 0.1.0 nodes. With `isDry` it only checks. Its codes
+ * Joins the cluster that another node founded from the exports of 0.1.0 nodes. With `isDryRun` it only checks. Its codes
  * include those of `joinCluster`.
  */
 export function joinAsFounder(
-  places: Places,
+  dirs: NodeDirectories,
   token: string,
-  isDry: boolean,
+  isDryRun: boolean,
 ): Promise<Result<Imported>> {
-  return withOldNode(places, (node) =>
-    importNode(node, isDry, (stateDir) => joinCluster({ stateDir, token })),
+  return withOldNode(dirs, (node) =>
+    importNode(node, isDryRun, (stateDir) => joinCluster({ stateDir, token })),
   );
 }
 
 /** True when an import has replaced the database of this state directory. Works while the agent runs. */
-export function importedHere(stateDir: string): boolean {
+export function isAlreadyImported(stateDir: string): boolean {
   const path = databasePath(stateDir);
   if (!existsSync(oldDatabasePath(stateDir)) || !existsSync(path)) return false;
   // An agent may hold the lock, so read the schema from the header (sqlite.org/fileformat.html, "user version").
@@ -100,7 +100,7 @@ function oldDatabasePath(stateDir: string): string {
 
 async function importNode(
   node: OldNode,
-  isDry: boolean,
+  isDryRun: boolean,
   initialize: (stateDir: string) => Result<Born> | Promise<Result<Born>>,
 ): Promise<Result<Imported>> {
   const { exported, addresses } = node;
@@ -112,8 +112,8 @@ async function importNode(
   }
   const { member, network, name } = exported;
   const summary = { member, network, name, blocks: exported.blocks.length, addresses };
-  if (isDry) return ok(summary);
-  const converted = convertRunDirectory(node.place, exported);
+  if (isDryRun) return ok(summary);
+  const converted = convertRunDirectory(node.runPaths, exported);
   if (!converted.ok) return converted;
   const staging = join(node.stateDir, 'importing');
   removeDurably(staging, { recursive: true });
@@ -121,7 +121,7 @@ async function importNode(
     const prepared = prepareKey(staging, node.key);
     const initialized = prepared.ok ? await initialize(staging) : prepared;
     if (!initialized.ok) return initialized;
-    const filled = fill(staging, node);
+    const filled = fillDatabase(staging, node);
     const replaced = filled.ok ? replaceDatabase(staging, node) : filled;
     return replaced.ok ? ok({ ...summary, network: initialized.value.network }) : replaced;
   } finally {
@@ -133,7 +133,7 @@ async function importNode(
  * Fills the new database in `staging`, and marks the node's blocks as open before any agent runs. Otherwise a founder
  * starts with all its space in reserve, which could be granted to other members.
  */
-function fill(staging: string, { exported, bootId, place }: OldNode): Result<unknown> {
+function fillDatabase(staging: string, { exported, bootId, runPaths }: OldNode): Result<unknown> {
   const state = openState(staging);
   if (!state.ok) return state;
   const { store } = state.value;
@@ -141,16 +141,16 @@ function fill(staging: string, { exported, bootId, place }: OldNode): Result<unk
     const register = store.loadRegister();
     if (!register.ok) return register;
     const { ballot, estate } = register.value;
-    const holdings = estate.holdings.flatMap((holding) => byUse(holding, exported));
-    if (!isMadeFrom(exported, store, holdings)) return otherCluster(exported);
+    const holdings = estate.holdings.flatMap((holding) => splitByUse(holding, exported));
+    if (!matchesExport(exported, store, holdings)) return refuseOtherCluster(exported);
     const stored = store.persist({
       register: { ballot, estate: firstEstate(estate.member, holdings) },
     });
     if (!stored.ok) return stored;
     const isNamed = exported.name !== '' && exported.name !== hostname();
-    const named = store.putNotes(isNamed ? { [importedNameNote]: exported.name } : {});
+    const nameStored = store.putNotes(isNamed ? { [importedNameNote]: exported.name } : {});
     // Record the existing blocks in the block journal, so that the first start notices a wipe of the run directory.
-    return named.ok ? readBlockNotes(store, bootId, nodeFiles, place) : named;
+    return nameStored.ok ? readBlockNotes(store, bootId, nodeFiles, runPaths) : nameStored;
   } finally {
     store.close();
   }
@@ -160,18 +160,22 @@ function fill(staging: string, { exported, bootId, place }: OldNode): Result<unk
  * Splits a holding into open blocks, reserve and hold-down. Space that was neither this node's blocks nor its reserve
  * goes into hold-down, because it may be live on a machine that is only believed to be off.
  */
-function byUse(holding: Holding, exported: NodeExport): readonly Holding[] {
+function splitByUse(holding: Holding, exported: NodeExport): readonly Holding[] {
   const whole = prefixOf(holding.prefix);
   const blocks = prefixesIn(holding.pool, exported.blocks).filter((block) => covers(whole, block));
-  const spare = mergePrefixes([...blocks, ...prefixesIn(holding.pool, exported.reserve)]);
-  const holdDown = subtract(whole, spare);
-  const as = (use: Holding['use'], prefixes: readonly Prefix[]): Holding[] =>
+  const ownedBefore = mergePrefixes([...blocks, ...prefixesIn(holding.pool, exported.reserve)]);
+  const holdDown = subtract(whole, ownedBefore);
+  const withUse = (use: Holding['use'], prefixes: readonly Prefix[]): Holding[] =>
     prefixes.map((prefix) => ({ ...holding, prefix: formatPrefix(prefix), use }));
   const reserve = subtract(whole, [...blocks, ...holdDown]);
-  return [...as('committed', blocks), ...as('resting', holdDown), ...as('reserve', reserve)];
+  return [
+    ...withUse('committed', blocks),
+    ...withUse('resting', holdDown),
+    ...withUse('reserve', reserve),
+  ];
 }
 
-function isMadeFrom(exported: NodeExport, store: Store, holdings: readonly Holding[]): boolean {
+function matchesExport(exported: NodeExport, store: Store, holdings: readonly Holding[]): boolean {
   const { pools, founders } = must(decodeGenesis(store.identity.genesis));
   const textOf = (all: NodeExport['pools']): string =>
     all
@@ -185,7 +189,7 @@ function isMadeFrom(exported: NodeExport, store: Store, holdings: readonly Holdi
   );
 }
 
-function otherCluster({ member }: NodeExport): Result<never> {
+function refuseOtherCluster({ member }: NodeExport): Result<never> {
   return refuse(
     'other-network',
     'That cluster was not founded from the export of this host, and does not leave it its blocks. This host is unchanged. ' +

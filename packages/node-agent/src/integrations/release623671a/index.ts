@@ -7,8 +7,8 @@
  * blocks. The new cluster is founded only from the exports of all members, and its genesis assigns each founder the
  * blocks that it listed.
  */
-export { type Division, divide } from './divide.ts';
+export { divideSpace, type SpaceDivision } from './divide.ts';
 export { type ExportPlan, exportNode } from './exportNode.ts';
-export { foundFromExports, type Imported, importedHere, joinAsFounder } from './importNode.ts';
+export { foundFromExports, type Imported, isAlreadyImported, joinAsFounder } from './importNode.ts';
 export { type NodeExport, readExport } from './nodeExport.ts';
-export type { Places } from './oldNode.ts';
+export type { NodeDirectories } from './oldNode.ts';

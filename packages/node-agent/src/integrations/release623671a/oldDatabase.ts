@@ -55,22 +55,22 @@ export function readOldState(
 }
 
 function readStored(database: DatabaseSync): NodeExport {
-  const all = (sql: string) => database.prepare(sql).all();
-  const rows = all('SELECT name, value FROM meta').map(({ name, value }) => [name, value]);
+  const queryAll = (sql: string) => database.prepare(sql).all();
+  const rows = queryAll('SELECT name, value FROM meta').map(({ name, value }) => [name, value]);
   const { member, network, genesis } = metaShape.parse(Object.fromEntries(rows));
   const [, { cluster, pools, founders }] = genesisShape.parse(decode(genesis));
   const estate = readEstate(database, member);
-  const updates = all('SELECT bytes FROM updates').map((row) => bytes.parse(row['bytes']));
+  const updates = queryAll('SELECT bytes FROM updates').map((row) => bytes.parse(row['bytes']));
   const { names, gone } = must(readV010Members(updates));
   // Also collect members from the registers. The replicated set is stored lazily, so it may lack some after a crash.
-  const known = new Set([
+  const knownMembers = new Set([
     member,
     ...names.keys(),
     ...[...founders, ...estate.guardians.members].map((each) => each.member),
     ...Object.keys({ ...estate.in, ...estate.out }),
-    ...all('SELECT owner FROM acceptors').map(({ owner }) => String(owner)),
+    ...queryAll('SELECT owner FROM acceptors').map(({ owner }) => String(owner)),
   ]);
-  const held = (use: string): Part[] =>
+  const holdingsByUse = (use: string): Part[] =>
     estate.holdings
       .filter((each) => each.use === use)
       .map(({ pool, prefix }) => ({ pool, prefix }));
@@ -85,10 +85,10 @@ function readStored(database: DatabaseSync): NodeExport {
     pools,
     member,
     name: names.get(member) ?? '',
-    blocks: held('committed'),
-    holdDown: [...held('resting'), ...granted(true)],
-    reserve: [...held('reserve'), ...granted(false)],
-    members: [...known].sort().map((each) => ({
+    blocks: holdingsByUse('committed'),
+    holdDown: [...holdingsByUse('resting'), ...granted(true)],
+    reserve: [...holdingsByUse('reserve'), ...granted(false)],
+    members: [...knownMembers].sort().map((each) => ({
       member: each,
       name: names.get(each) ?? '',
       isGone: gone.has(each) || (each === member && estate.sealed === true),

@@ -22,7 +22,7 @@ import { readOldState } from './oldDatabase.ts';
 import { readOldClaims } from './oldRunDirectory.ts';
 
 /** The node's directories. */
-export interface Places {
+export interface NodeDirectories {
   readonly stateDir: string;
   readonly runDir: string;
 }
@@ -31,7 +31,7 @@ export interface Places {
 export interface OldNode {
   readonly stateDir: string;
   readonly bootId: string;
-  readonly place: RunPlace;
+  readonly runPaths: RunPlace;
   readonly database: DatabaseSync;
   readonly key: AgentKey;
   /** True once the export has marked the node's database, so that no agent can start on it. */
@@ -46,49 +46,59 @@ export interface OldNode {
  * two directories.
  */
 export async function withOldNode<T>(
-  places: Places,
+  dirs: NodeDirectories,
   work: (node: OldNode) => Result<T> | Promise<Result<T>>,
 ): Promise<Result<T>> {
-  const checked = checkStateDirectory(places.stateDir);
+  const checked = checkStateDirectory(dirs.stateDir);
   if (!checked.ok && checked.error.code !== 'state-missing') return checked;
-  const path = databasePath(places.stateDir);
-  if (!existsSync(path)) return notOld(`There is no database ${path}`);
+  const path = databasePath(dirs.stateDir);
+  if (!existsSync(path)) return refuseNotOldRelease(`There is no database ${path}`);
   const { ino } = statSync(path);
   const opened = openDatabase(path);
-  if (!opened.ok) return opened.error.code === 'storage-busy' ? running(path) : opened;
+  if (!opened.ok) return opened.error.code === 'storage-busy' ? refuseAgentRunning(path) : opened;
   try {
     // Compare the inode, because another import may have replaced the file while this one waited for the lock.
-    const node = statSync(path).ino === ino ? readNode(places, opened.value) : running(path);
+    const node =
+      statSync(path).ino === ino ? readNode(dirs, opened.value) : refuseAgentRunning(path);
     return node.ok ? await work(node.value) : node;
   } finally {
     opened.value.close();
   }
 }
 
-function readNode({ stateDir, runDir }: Places, database: DatabaseSync): Result<OldNode> {
+function readNode({ stateDir, runDir }: NodeDirectories, database: DatabaseSync): Result<OldNode> {
   const path = databasePath(stateDir);
   const schema = schemaOf(database, path);
   if (!schema.ok) return schema;
   const isExported = schema.value === exportedSchema;
   if (!isExported && schema.value !== schemaOf623671a)
-    return notOld(
+    return refuseNotOldRelease(
       `The database ${path} has schema ${schema.value}, and 623671a wrote ${schemaOf623671a}`,
     );
   const bootId = readBootId();
-  const place = runPlace(runDir, bootId);
-  if (place === undefined) return refuse('run-directory', `"${bootId}" is not a boot id.`);
+  const runPaths = runPlace(runDir, bootId);
+  if (runPaths === undefined) return refuse('run-directory', `"${bootId}" is not a boot id.`);
   const state = readOldState(database, path, bootId);
   if (!state.ok) return state;
   const { stored } = state.value;
   const key = memberKey(stateDir, stored);
   if (!key.ok) return key;
-  const claims = readOldClaims(place, state.value);
+  const claims = readOldClaims(runPaths, state.value);
   if (!claims.ok) return claims;
   const all = [...stored.blocks, ...claims.value.blocks];
   const blocks = [...new Map(all.map((block) => [block.prefix, block])).values()];
   const { addresses } = claims.value;
   const exported = { ...stored, blocks };
-  return ok({ stateDir, bootId, place, database, key: key.value, isExported, exported, addresses });
+  return ok({
+    stateDir,
+    bootId,
+    runPaths,
+    database,
+    key: key.value,
+    isExported,
+    exported,
+    addresses,
+  });
 }
 
 function memberKey(stateDir: string, { member, members }: NodeExport): Result<AgentKey> {
@@ -107,14 +117,14 @@ function memberKey(stateDir: string, { member, members }: NodeExport): Result<Ag
   );
 }
 
-function notOld(why: string): Result<never> {
+function refuseNotOldRelease(why: string): Result<never> {
   return refuse(
     'not-623671a',
     `${why}: there is nothing to import. Name the state directory of a host of 623671a with --state. Nothing was changed.`,
   );
 }
 
-function running(path: string): Result<never> {
+function refuseAgentRunning(path: string): Result<never> {
   return refuse(
     'agent-running',
     `An agent or another import has ${path} open. Stop the agent of this host and run the command again; containers keep running. Nothing was changed.`,

@@ -40,53 +40,60 @@ const poolFileShape = z.object({ restMs: z.number() });
  * Reads the blocks and addresses in a run directory of release 0.1.0. Refuses a directory that does not show all live
  * addresses of this node. Code: `run-directory`.
  */
-export function readOldClaims(place: RunPlace, { stored, published }: OldState): Result<OldClaims> {
+export function readOldClaims(
+  runPaths: RunPlace,
+  { stored, published }: OldState,
+): Result<OldClaims> {
   const lost = published.find(({ pool, prefix }) => {
-    const state = blockState(nodeFiles, place, pool, prefixOf(prefix));
+    const state = blockState(nodeFiles, runPaths, pool, prefixOf(prefix));
     return state !== 'open' && state !== 'draining';
   });
   if (lost !== undefined) {
     const why = `lacks the block ${lost.prefix}, which the agent opened on this boot, so its live addresses are unknown`;
-    return unusable(place, why, 'If it was removed, stop all containers and reboot the host.');
+    return refuseUnusable(
+      runPaths,
+      why,
+      'If it was removed, stop all containers and reboot the host.',
+    );
   }
-  if (!isThere(place)) return ok({ blocks: [], addresses: 0 });
-  const problem = rootProblem(nodeFiles, place.root);
+  if (!hasBootDirectory(runPaths)) return ok({ blocks: [], addresses: 0 });
+  const problem = rootProblem(nodeFiles, runPaths.root);
   if (problem !== undefined)
-    return refuse('run-directory', `The run directory ${place.root} ${problem}`);
-  const owner = readJson(agentPath(place.root), agentShape)?.member;
+    return refuse('run-directory', `The run directory ${runPaths.root} ${problem}`);
+  const owner = readJson(agentPath(runPaths.root), agentShape)?.member;
   if (owner !== stored.member) {
     const why =
       owner === undefined ? 'has no readable agent.json' : `belongs to the member ${owner}`;
-    return unusable(place, why, 'An agent of 623671a rewrites that file when it starts.');
+    return refuseUnusable(runPaths, why, 'An agent of 623671a rewrites that file when it starts.');
   }
-  const entries = [...listEntries(nodeFiles, place)].filter(({ claim }) => claim !== '');
+  const entries = [...listEntries(nodeFiles, runPaths)].filter(({ claim }) => claim !== '');
   const blocks = entries.map(({ pool, block }) => ({ pool, prefix: formatPrefix(block) }));
   for (const { name: pool } of stored.pools) {
-    const names = nodeFiles.readdir(areaPath(place, pool, 'blocks'));
+    const names = nodeFiles.readdir(areaPath(runPaths, pool, 'blocks'));
     if (typeof names === 'string')
-      return unusable(place, `cannot list the pool ${pool} (${names})`, '');
+      return refuseUnusable(runPaths, `cannot list the pool ${pool} (${names})`, '');
     for (const block of names.flatMap((name) => parseBlockName(name) ?? []))
       blocks.push({ pool, prefix: formatPrefix(block) });
   }
   const foreign = blocks.find(({ pool }) => !stored.pools.some(({ name }) => name === pool));
   if (foreign === undefined) return ok({ blocks, addresses: entries.length });
   const why = `has live addresses in ${foreign.prefix} of the pool ${foreign.pool}, which this cluster does not have`;
-  return unusable(place, why, 'Otherwise stop the containers that have them.');
+  return refuseUnusable(runPaths, why, 'Otherwise stop the containers that have them.');
 }
 
 /**
  * Converts the run directory, so that the current plugin allocates there and that of release 0.1.0 refuses. It may be
  * repeated. Code: `run-directory`.
  */
-export function convertRunDirectory(place: RunPlace, { pools }: NodeExport): Result<void> {
-  const agent = readJson(agentPath(place.root), agentShape);
-  const isDone = readLayoutVersion(nodeFiles, place.root) === layoutVersion;
-  if (!isThere(place) || agent === undefined || isDone) return ok(undefined);
+export function convertRunDirectory(runPaths: RunPlace, { pools }: NodeExport): Result<void> {
+  const agent = readJson(agentPath(runPaths.root), agentShape);
+  const isDone = readLayoutVersion(nodeFiles, runPaths.root) === layoutVersion;
+  if (!hasBootDirectory(runPaths) || agent === undefined || isDone) return ok(undefined);
   const withCooldown = pools.map((pool) => {
-    const file = readJson(poolFilePath(place, pool.name), poolFileShape);
+    const file = readJson(poolFilePath(runPaths, pool.name), poolFileShape);
     return { pool, restMs: file?.restMs ?? defaultRestMs };
   });
-  const error = convertLayout1(nodeFiles, place, withCooldown, {
+  const error = convertLayout1(nodeFiles, runPaths, withCooldown, {
     ...agent,
     // Count from the old agent's last heartbeat, so that allocation stops when the old plugin would have stopped.
     confirmedSeconds: agent.uptimeSeconds,
@@ -97,13 +104,13 @@ export function convertRunDirectory(place: RunPlace, { pools }: NodeExport): Res
   if (error === undefined) return ok(undefined);
   return refuse(
     'run-directory',
-    `Cannot write to the run directory ${place.boot}: ${error}. Repair that and run the command again.`,
+    `Cannot write to the run directory ${runPaths.boot}: ${error}. Repair that and run the command again.`,
   );
 }
 
 /** True if the run directory of this boot exists, which shows that an agent has run since the machine started. */
-function isThere(place: RunPlace): boolean {
-  return nodeFiles.lstat(place.boot) !== 'ENOENT';
+function hasBootDirectory(runPaths: RunPlace): boolean {
+  return nodeFiles.lstat(runPaths.boot) !== 'ENOENT';
 }
 
 function readJson<T>(path: string, shape: z.ZodType<T>): T | undefined {
@@ -115,8 +122,8 @@ function readJson<T>(path: string, shape: z.ZodType<T>): T | undefined {
   }
 }
 
-function unusable({ root }: RunPlace, why: string, otherwise: string): Result<never> {
-  const advice = `Specify the run directory of this host with --run. ${otherwise}`.trim();
+function refuseUnusable({ root }: RunPlace, why: string, extraAdvice: string): Result<never> {
+  const advice = `Specify the run directory of this host with --run. ${extraAdvice}`.trim();
   return refuse(
     'run-directory',
     `The run directory ${root} ${why}. Nothing was changed. ${advice}`,

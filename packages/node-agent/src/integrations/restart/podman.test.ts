@@ -4,10 +4,10 @@ import { expect, it, vi } from 'vitest';
 import { silentLog } from '../../contract/log.ts';
 import {
   type Exec,
-  findWaiting,
+  findWaitingContainers,
   type PodmanContainer,
   runsToResume,
-  startWaiting,
+  startWaitingContainers,
 } from './podman.ts';
 import { StartLog } from './startLog.ts';
 
@@ -60,7 +60,7 @@ it.each([
       container('no-policy', ''),
       container('foreign', 'always', {}, 'podman'),
     ];
-    const waiting = must(await findWaiting(podman(all, { hasFailed }).exec, []));
+    const waiting = must(await findWaitingContainers(podman(all, { hasFailed }).exec, []));
     expect(waiting.map(({ Id }) => Id)).toEqual(ids);
   },
 );
@@ -69,7 +69,7 @@ it('lists the other containers when Podman cannot inspect one', async () => {
   const { exec } = podman([container('damaged'), container('web')]);
   const failing: Exec = async (...words) =>
     words.includes('damaged') ? refuse('install', 'Error: layer not known') : exec(...words);
-  expect(must(await findWaiting(failing, [])).map(({ Id }) => Id)).toEqual(['web']);
+  expect(must(await findWaitingContainers(failing, [])).map(({ Id }) => Id)).toEqual(['web']);
 });
 
 it('a waiting Podman container is not started if the user has stopped, run or removed it meanwhile', async () => {
@@ -79,7 +79,7 @@ it('a waiting Podman container is not started if the user has stopped, run or re
     container('ran', 'always', { StartedAt: late }),
     container('web'),
   ]);
-  expect(await startWaiting(exec, waiting, new StartLog(silentLog))).toEqual([]);
+  expect(await startWaitingContainers(exec, waiting, new StartLog(silentLog))).toEqual([]);
   expect(started).toEqual(['web']);
 });
 
@@ -90,7 +90,7 @@ it.each([
 ])('after Podman\'s start error "%s", %i container is left to retry', async (startError, count) => {
   const all = [container('web')];
   expect(
-    await startWaiting(podman(all, { startError }).exec, all, new StartLog(silentLog)),
+    await startWaitingContainers(podman(all, { startError }).exec, all, new StartLog(silentLog)),
   ).toHaveLength(count);
 });
 
@@ -99,8 +99,8 @@ it('logs once why a container waits', async () => {
   const startError = 'netavark: plugin "hedgerow" failed: exit code 1, message: no quorum';
   const warn = vi.fn();
   const log = new StartLog({ ...silentLog, warn });
-  await startWaiting(podman(all, { startError }).exec, all, log);
-  await startWaiting(podman(all, { startError }).exec, all, log);
+  await startWaitingContainers(podman(all, { startError }).exec, all, log);
+  await startWaitingContainers(podman(all, { startError }).exec, all, log);
   expect(warn.mock.calls.map(([fields]) => fields)).toEqual([
     { container: 'web', reason: 'no quorum' },
   ]);
@@ -113,14 +113,15 @@ it.each(['always', 'unless-stopped', 'on-failure'])(
     const host = (state: object): Exec =>
       podman([container('web', policy, { FinishedAt: late, ...state }), stopped]).exec;
     const recorded = must(await runsToResume(host({ Status: 'running' }), []));
-    expect(must(await findWaiting(host({}), recorded))).toMatchObject([{ Id: 'web' }]);
+    expect(must(await findWaitingContainers(host({}), recorded))).toMatchObject([{ Id: 'web' }]);
     expect(must(await runsToResume(host({}), recorded)), 'still waiting').toEqual(recorded);
     expect(must(await runsToResume(host({ StoppedByUser: true }), recorded)), 'cancelled').toEqual(
       [],
     );
-    expect(must(await findWaiting(host({ StartedAt: late }), recorded)), 'ran and stopped').toEqual(
-      [],
-    );
+    expect(
+      must(await findWaitingContainers(host({ StartedAt: late }), recorded)),
+      'ran and stopped',
+    ).toEqual([]);
   },
 );
 

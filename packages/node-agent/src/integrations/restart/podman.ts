@@ -43,18 +43,18 @@ const diskFull = /no space left on device|disk is full|disk quota exceeded/i;
 const netavarkPreamble = /^.*plugin "hedgerow" failed: exit code \d+, message: /s;
 
 /** Returns the containers that should run after this boot, and do not. `recorded` is the last result of `runsToResume`. */
-export async function findWaiting(
+export async function findWaitingContainers(
   exec: Exec,
   recorded: readonly string[],
 ): Promise<Result<readonly PodmanContainer[]>> {
-  const ours = await inspectOurs(exec);
-  if (!ours.ok) return ours;
+  const containers = await inspectHedgerowContainers(exec);
+  if (!containers.ok) return containers;
   const { ok: hasFailed } = await exec('systemctl', 'is-failed', 'podman-restart.service');
   const isDue = (each: PodmanContainer): boolean =>
     wasInterrupted(each) ||
-    recorded.includes(runOf(each)) ||
+    recorded.includes(lastRunId(each)) ||
     (hasFailed && policyOf(each) === 'always');
-  return ok(ours.value.filter(wantsToRun).filter(isDue));
+  return ok(containers.value.filter(shouldRestart).filter(isDue));
 }
 
 /**
@@ -69,32 +69,33 @@ export async function runsToResume(
   const system = await exec('systemctl', 'show', '--property=SystemState', '--value');
   if (!system.ok) return system;
   if (system.value.trim() !== 'stopping') return ok(recorded);
-  const ours = await inspectOurs(exec);
-  if (!ours.ok) return ours;
+  const containers = await inspectHedgerowContainers(exec);
+  if (!containers.ok) return containers;
   const isDue = (each: PodmanContainer): boolean =>
     ['running', 'paused'].includes(each.State.Status) ||
-    (wantsToRun(each) && recorded.includes(runOf(each)));
-  return ok(ours.value.filter(isDue).map(runOf));
+    (shouldRestart(each) && recorded.includes(lastRunId(each)));
+  return ok(containers.value.filter(isDue).map(lastRunId));
 }
 
 /** Identifies the container's last run, so that a record stops applying once the container has started again. */
-function runOf({ Id, State }: PodmanContainer): string {
+function lastRunId({ Id, State }: PodmanContainer): string {
   return `${Id} ${Date.parse(State.StartedAt)}`;
 }
 
 /** Tries once to start each container, and returns those that need another attempt. */
-export async function startWaiting(
+export async function startWaitingContainers(
   exec: Exec,
   waiting: readonly PodmanContainer[],
   log: StartLog,
 ): Promise<readonly PodmanContainer[]> {
-  const left: PodmanContainer[] = [];
-  for (const container of waiting) if (!(await settle(exec, container, log))) left.push(container);
-  return left;
+  const remaining: PodmanContainer[] = [];
+  for (const container of waiting)
+    if (!(await tryStart(exec, container, log))) remaining.push(container);
+  return remaining;
 }
 
 /** Starts the container unless its user has changed it. Returns false if it needs a later attempt. */
-async function settle(
+async function tryStart(
   exec: Exec,
   { Id, Name, State }: PodmanContainer,
   log: StartLog,
@@ -102,31 +103,32 @@ async function settle(
   const inspected = await exec('podman', 'container', 'inspect', Id);
   if (!inspected.ok) return inspected.error.message.includes('no such container');
   const [current] = parseJsonRows<PodmanContainer>(inspected.value);
-  if (!current || !wantsToRun(current) || current.State.StartedAt !== State.StartedAt) return true;
+  if (!current || !shouldRestart(current) || current.State.StartedAt !== State.StartedAt)
+    return true;
   const started = await exec('podman', 'start', Id);
   if (started.ok) {
-    log.started(Name);
+    log.logStarted(Name);
     return true;
   }
   const { message } = started.error;
   if (networkFailure.test(message) || diskFull.test(message)) {
-    log.waits(Name, message.replace(netavarkPreamble, ''));
+    log.logWaiting(Name, message.replace(netavarkPreamble, ''));
     return false;
   }
-  log.failed(Name, message);
+  log.logFailed(Name, message);
   return true;
 }
 
 /** Inspects the containers that are on a Hedgerow network. */
-async function inspectOurs(exec: Exec): Promise<Result<readonly PodmanContainer[]>> {
+async function inspectHedgerowContainers(exec: Exec): Promise<Result<readonly PodmanContainer[]>> {
   const networks = await exec('podman', 'network', 'ls', '--format=json');
   if (!networks.ok) return networks;
-  const ours = parseJsonRows<Network>(networks.value).filter(usesHedgerow);
-  if (ours.length === 0) return ok([]);
+  const ownNetworks = parseJsonRows<Network>(networks.value).filter(usesHedgerow);
+  if (ownNetworks.length === 0) return ok([]);
   const all = await inspectAll(exec);
   if (!all.ok) return all;
   const isOurs = ({ NetworkSettings }: PodmanContainer): boolean =>
-    ours.some(({ name }) => Object.hasOwn(NetworkSettings?.Networks ?? {}, name));
+    ownNetworks.some(({ name }) => Object.hasOwn(NetworkSettings?.Networks ?? {}, name));
   return ok(all.value.filter(isOurs));
 }
 
@@ -156,7 +158,7 @@ function policyOf({ HostConfig }: PodmanContainer): string {
   return HostConfig.RestartPolicy?.Name || 'no';
 }
 
-function wantsToRun(container: PodmanContainer): boolean {
+function shouldRestart(container: PodmanContainer): boolean {
   const { Status, StoppedByUser } = container.State;
   const isIdle = ['created', 'configured', 'exited', 'stopped'].includes(Status);
   return isIdle && !StoppedByUser && policyOf(container) !== 'no';

@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
-import { Retry, type Supply } from './retry.ts';
+import { type BlockAvailability, Retry } from './retry.ts';
 
 it('container start retries back off, run immediately when more addresses are available, and stop after a success until requested', async () => {
-  let supply: Supply = 'none';
+  let supply: BlockAvailability = 'none';
   let now = 0;
   const attempts: number[] = [];
   const retry = new Retry(

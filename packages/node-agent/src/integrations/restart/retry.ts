@@ -4,13 +4,13 @@ import { usableBlocksOf } from '@hedgerow/core/internal/allocation';
 import { nodeHost, openRunDir } from '../../allocator/ground.ts';
 
 /** The blocks that this node allocates from: none, only its offline blocks, or all. */
-export type Supply = 'none' | 'offline' | 'all';
+export type BlockAvailability = 'none' | 'offline' | 'all';
 
 /** Returns which blocks this node can allocate from. It reads the run directory, so it needs no running agent. */
-export function supplyOf(runDir: string): Supply {
-  const place = openRunDir({ host: nodeHost, root: runDir, network: '' });
-  if (!place.ok) return 'none';
-  const agent = readAgent(nodeHost, place.value);
+export function blockAvailability(runDir: string): BlockAvailability {
+  const runPaths = openRunDir({ host: nodeHost, root: runDir, network: '' });
+  if (!runPaths.ok) return 'none';
+  const agent = readAgent(nodeHost, runPaths.value);
   if (!agent.ok || !agent.value?.wasReady) return 'none';
   const usable = usableBlocksOf(nodeHost, agent.value);
   if (!usable.ok) return 'none';
@@ -26,14 +26,14 @@ const maxPauseTicks = 30;
 export class Retry {
   /** True until an attempt has left nothing to do. */
   #isPending = true;
-  readonly #supply: () => Supply;
+  readonly #supply: () => BlockAvailability;
   readonly #attempt: () => Promise<boolean>;
-  #lastSupply: Supply = 'none';
-  #pause = 1;
-  #waited = 0;
+  #lastSupply: BlockAvailability = 'none';
+  #pauseTicks = 1;
+  #waitedTicks = 0;
 
   /** `attempt` resolves with true if no container is left to start. */
-  constructor(supply: () => Supply, attempt: () => Promise<boolean>) {
+  constructor(supply: () => BlockAvailability, attempt: () => Promise<boolean>) {
     this.#supply = supply;
     this.#attempt = attempt;
   }
@@ -44,20 +44,20 @@ export class Retry {
   }
 
   /**
-   * Makes an attempt if one is due. The pause between attempts ends early when the node's `Supply` of blocks changes.
+   * Makes an attempt if one is due. The pause between attempts ends early when the node's `BlockAvailability` of blocks changes.
    */
   async tick(): Promise<void> {
     if (!this.#isPending) return;
     const supply = this.#supply();
-    if (supply !== this.#lastSupply) this.#pause = 1;
+    if (supply !== this.#lastSupply) this.#pauseTicks = 1;
     this.#lastSupply = supply;
-    this.#waited += 1;
+    this.#waitedTicks += 1;
     // Try occasionally even if the supply is `none`, because a node that is not ready may have blocks of some pools.
-    if (this.#waited < (supply === 'none' ? maxPauseTicks : this.#pause)) return;
-    this.#waited = 0;
+    if (this.#waitedTicks < (supply === 'none' ? maxPauseTicks : this.#pauseTicks)) return;
+    this.#waitedTicks = 0;
     this.#isPending = false;
     const isDone = await this.#attempt();
-    this.#pause = isDone ? 1 : Math.min(maxPauseTicks, 2 * this.#pause);
+    this.#pauseTicks = isDone ? 1 : Math.min(maxPauseTicks, 2 * this.#pauseTicks);
     if (!isDone) this.request();
   }
 }

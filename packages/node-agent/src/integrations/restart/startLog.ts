@@ -12,22 +12,22 @@ export class StartLog {
   }
 
   /** Reports a failed start that will be retried. */
-  waits(container: string, reason: string): void {
+  logWaiting(container: string, reason: string): void {
     // Ignore durations, because they change with every attempt.
-    const stable = reason.replace(/\b[\d.]+ ?(ms|s|min|m|h|d)\b/g, '');
-    if (this.#reasons.get(container) === stable) return;
-    this.#reasons.set(container, stable);
+    const reasonWithoutTimes = reason.replace(/\b[\d.]+ ?(ms|s|min|m|h|d)\b/g, '');
+    if (this.#reasons.get(container) === reasonWithoutTimes) return;
+    this.#reasons.set(container, reasonWithoutTimes);
     this.#log.warn({ container, reason }, 'a container is waiting for an address');
   }
 
   /** Reports a successful start. */
-  started(container: string): void {
+  logStarted(container: string): void {
     this.#reasons.delete(container);
     this.#log.info({ container }, 'started a container');
   }
 
   /** Reports a failed start that will not be retried. */
-  failed(container: string, error: string): void {
+  logFailed(container: string, error: string): void {
     this.#reasons.delete(container);
     this.#log.warn({ container, error }, 'cannot start a container, and will not retry');
   }

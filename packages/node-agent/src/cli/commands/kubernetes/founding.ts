@@ -13,8 +13,8 @@ import {
   readAgentNodes,
   readPodAddresses,
   type Secret,
+  secretValue,
   updateSecret,
-  valueIn,
 } from '../../../integrations/kubernetes/index.ts';
 import { removeDurably } from '../../../support/disk.ts';
 import { parsePools } from '../init.ts';
@@ -51,7 +51,7 @@ export async function ensureCluster(
   const secret = await syncSecrets(settings);
   if (!secret.ok)
     return secret.error.code === 'conflict' ? ensureCluster(context, settings, onCreated) : secret;
-  const token = valueIn(secret.value, tokenKey);
+  const token = secretValue(secret.value, tokenKey);
   if (token !== undefined) return finalizeFounding(context, `${token}`);
   const pools = parsePools(context.config.newCluster.pools);
   if (!pools.ok) return pools;

@@ -5,7 +5,7 @@ import { must } from '@hedgerow/core';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { resolveStagedCluster } from '../../../agent/index.ts';
 import { decodeToken } from '../../../identity/token/index.ts';
-import { readSecret, updateSecret, valueIn } from '../../../integrations/kubernetes/index.ts';
+import { readSecret, secretValue, updateSecret } from '../../../integrations/kubernetes/index.ts';
 import { type Roster, readRoster, writeRoster } from '../../../integrations/nodeLifecycle/index.ts';
 import {
   type ApiState,
@@ -52,7 +52,7 @@ async function afterLoss(state: ApiState, recorded: Partial<Roster> = {}) {
   const secret = async () => must(await readSecret(client, 'join'));
   const recover = async (name = 'n', isDestroyed = true) => {
     const result = await recoverJoining(managerOn(name, isDestroyed));
-    const { dial, invitation } = must(decodeToken(`${valueIn(await secret(), 'token')}`));
+    const { dial, invitation } = must(decodeToken(`${secretValue(await secret(), 'token')}`));
     return {
       dial,
       id: invitation.network,

@@ -14,7 +14,7 @@ import {
   readNodes,
   readSecret,
   type Secret,
-  valueIn,
+  secretValue,
   writeValue,
 } from '../../../integrations/kubernetes/index.ts';
 import {
@@ -23,7 +23,7 @@ import {
   type Roster,
   readRoster,
   readView,
-  rosterSecretOf,
+  rosterSecretName,
   writeRoster,
 } from '../../../integrations/nodeLifecycle/index.ts';
 import { checkUnused } from '../../../store/index.ts';
@@ -47,13 +47,13 @@ export async function recoverJoining(manager: Manager): Promise<Result<boolean>>
   if (nodeName === undefined) return ok(false);
   const secret = await readSecret(client, joinSecret);
   if (!secret.ok) return secret;
-  const token = decodeToken(`${valueIn(secret.value, tokenKey)}`);
+  const token = decodeToken(`${secretValue(secret.value, tokenKey)}`);
   if (!token.ok) return token;
   const { network } = token.value.invitation;
   const isConfirmed = secret.value.metadata.annotations?.[destroyedAnnotation] === network;
-  const stored = await readRoster(client, rosterSecretOf(joinSecret));
+  const stored = await readRoster(client, rosterSecretName(joinSecret));
   if (!stored.ok) return stored;
-  if (!(await isWithoutMember(manager, !stored.value.isHome))) return ok(false);
+  if (!(await isWithoutMember(manager, !stored.value.isOfThisCluster))) return ok(false);
   const roster = stored.value.roster?.network === network ? stored.value.roster : undefined;
   const nodes = await readNodes(client);
   if (!nodes.ok) return nodes;
@@ -79,12 +79,13 @@ export async function recoverJoining(manager: Manager): Promise<Result<boolean>>
   ]);
   if (reachableAddress !== undefined) {
     const isUsable =
-      !stored.value.isHome || sponsors.some((multiaddr) => multiaddr.startsWith(reachableAddress));
+      !stored.value.isOfThisCluster ||
+      sponsors.some((multiaddr) => multiaddr.startsWith(reachableAddress));
     if (isUsable) return ok(false);
     const written = await setTokenAddresses(manager, secret.value, token.value, [reachableAddress]);
     return written.ok ? ok(false) : written;
   }
-  const survivalReason = whyClusterMaySurvive(manager, roster, stored.value.isHome);
+  const survivalReason = whyClusterMaySurvive(manager, roster, stored.value.isOfThisCluster);
   if (survivalReason === undefined || isConfirmed)
     return replaceLostCluster(manager, secret.value, network);
   const command = `kubectl --namespace ${client.namespace} annotate --overwrite secret ${joinSecret} ${destroyedAnnotation}=${network}`;
@@ -178,7 +179,7 @@ export async function checkKnowsRoster({
   context,
   joinSecret,
 }: Manager): Promise<Result<void>> {
-  const stored = await readRoster(client, rosterSecretOf(joinSecret));
+  const stored = await readRoster(client, rosterSecretName(joinSecret));
   const nodes = await readNodes(client);
   if (!stored.ok || !nodes.ok) return ok(undefined);
   const view = await readView(context.config.run, nodes.value, stored.value.roster);
@@ -203,7 +204,7 @@ export async function recordFounder(
   const nodes = await readNodes(client);
   const node = nodes.ok ? nodes.value.get(name) : undefined;
   if (node === undefined) return nodes;
-  const stored = await readRoster(client, rosterSecretOf(joinSecret));
+  const stored = await readRoster(client, rosterSecretName(joinSecret));
   if (!stored.ok || stored.value.roster?.network === network) return stored;
   const { uid, machineId, address } = node;
   const founder = { member, name, uid, machineId, address, generation: 1 };

@@ -18,9 +18,9 @@ import {
   readPodAddresses,
   readSecret,
   type Secret,
-  unrevertedPools,
+  secretValue,
+  unrevertedPoolWarnings,
   updateSecret,
-  valueIn,
 } from '../../../integrations/kubernetes/index.ts';
 import { waitFor } from '../../ask.ts';
 import { publish } from '../../authority.ts';
@@ -165,7 +165,7 @@ async function renewToken(manager: Manager, self: string): Promise<Result<unknow
   if (!secret.ok) return secret;
   const members = await callAgent(context.config.run, 'GET /v1/members');
   if (!members.ok) return members;
-  const token = decodeToken(`${valueIn(secret.value, tokenKey) ?? ''}`);
+  const token = decodeToken(`${secretValue(secret.value, tokenKey) ?? ''}`);
   const others = members.value.filter(({ member }) => member !== self);
   const isUsable =
     token.ok &&
@@ -199,7 +199,8 @@ async function applyPools(manager: Manager, signer: Signer | undefined): Promise
   const specs = context.config.newCluster.pools;
   const steps = planPools(specs, applied, existing.value);
   if (!steps.ok) return steps;
-  for (const warning of unrevertedPools(specs, applied, existing.value)) manager.warnOnce(warning);
+  for (const warning of unrevertedPoolWarnings(specs, applied, existing.value))
+    manager.warnOnce(warning);
   for (const step of steps.value) {
     const grown = step.isWider ? await widenPool(manager, step, signer) : ok(undefined);
     if (!grown.ok && grown.error.code !== 'same') return grown;

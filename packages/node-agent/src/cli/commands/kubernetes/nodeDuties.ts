@@ -9,7 +9,7 @@ import { openKubernetes } from '../../../integrations/kubernetes/index.ts';
 import {
   followNodes,
   maxMembersPerCommand,
-  rosterSecretOf,
+  rosterSecretName,
 } from '../../../integrations/nodeLifecycle/index.ts';
 import { shortId } from '../../../support/text.ts';
 import { encodeOrder, publish } from '../../authority.ts';
@@ -46,7 +46,7 @@ export async function runNodeDuties(
     runDir,
     log,
     signal: shutdown.signal,
-    rosterSecret: rosterSecretOf(joinSecret),
+    rosterSecret: rosterSecretName(joinSecret),
     nodeName,
     deletedMeansDestroyed,
     forgetDeletedAfterMs,
@@ -60,7 +60,7 @@ export async function runNodeDuties(
     },
     forgetCommand: (step) =>
       `kubectl --namespace ${client.namespace} exec deployment/hedgerow-manager -- ${forgetCommand(step)}`,
-    async signForce({ network, member: heir }, members) {
+    async signForceForget({ network, member: heir }, members) {
       const key = await authority();
       if (!key.ok) return key;
       return ok(

@@ -11,14 +11,14 @@ import {
   type Nodes,
   readNodes,
   readSecret,
-  valueIn,
+  secretValue,
   writeValue,
 } from '../../../integrations/kubernetes/index.ts';
 import {
   adoptRoster,
   type Roster,
   readRoster,
-  rosterSecretOf,
+  rosterSecretName,
   writeRoster,
 } from '../../../integrations/nodeLifecycle/index.ts';
 import { orderFromSecret } from './secrets.ts';
@@ -50,7 +50,7 @@ export async function checkRestored(
 export function restoredProblem({ client, joinSecret }: Manager): Result<never> {
   return refuse(
     'restored',
-    `The Secrets come from another Kubernetes cluster whose agents may still run, so no node here joins them. To rehearse, restore into a network that cannot reach them. To share their pools, run \`kubectl --namespace ${client.namespace} delete secret ${rosterSecretOf(joinSecret)}\``,
+    `The Secrets come from another Kubernetes cluster whose agents may still run, so no node here joins them. To rehearse, restore into a network that cannot reach them. To share their pools, run \`kubectl --namespace ${client.namespace} delete secret ${rosterSecretName(joinSecret)}\``,
   );
 }
 
@@ -59,11 +59,11 @@ async function checkRosterIsForeign(
   network: NetworkId | undefined,
 ): Promise<Result<boolean>> {
   const { client, context, joinSecret } = manager;
-  const stored = await readRoster(client, rosterSecretOf(joinSecret));
+  const stored = await readRoster(client, rosterSecretName(joinSecret));
   // The manifests of 0.4.0 and earlier permit no roster.
   if (!stored.ok) return stored.error.code === 'forbidden' ? ok(false) : stored;
-  const { roster, isHome } = stored.value;
-  if (isHome || roster === undefined) return ok(false);
+  const { roster, isOfThisCluster } = stored.value;
+  if (isOfThisCluster || roster === undefined) return ok(false);
   const nodes = await readNodes(client);
   if (!nodes.ok) return nodes;
   const status = await callAgent(context.config.run, 'GET /v1/status');
@@ -82,7 +82,7 @@ async function setTokenWithheld(
 ): Promise<Result<void>> {
   const secret = await readSecret(client, joinSecret);
   if (!secret.ok) return secret;
-  const token = decodeToken(`${valueIn(secret.value, tokenKey) ?? ''}`);
+  const token = decodeToken(`${secretValue(secret.value, tokenKey) ?? ''}`);
   if (!token.ok) return ok(undefined);
   const dial = sponsorAddresses(token.value.dial).map((multiaddr) =>
     isWithheld ? withheldPrefix + multiaddr : multiaddr,

@@ -12,8 +12,8 @@ import {
   openSecret,
   readSecret,
   type Secret,
+  secretValue,
   updateSecret,
-  valueIn,
   writeValue,
 } from '../../../integrations/kubernetes/index.ts';
 import { signOrderAs } from '../../authority.ts';
@@ -40,7 +40,7 @@ export async function withAuthorityKeyFile<T>(
 ): Promise<Result<T>> {
   const secret = await readSecret(client, name);
   if (!secret.ok) return secret.error.code === 'not-found' ? work(undefined) : secret;
-  const bytes = valueIn(secret.value, fileName);
+  const bytes = secretValue(secret.value, fileName);
   if (bytes === undefined) return work(undefined);
   const folder = mkdtempSync(join(tmpdir(), 'hedgerow-'));
   try {
@@ -82,7 +82,7 @@ export function orderFromSecret(
 export async function ensureKey(client: KubernetesClient, name: string): Promise<Result<void>> {
   const secret = await readSecret(client, name);
   if (!secret.ok) return secret;
-  if (valueIn(secret.value, fileName) !== undefined) return ok(undefined);
+  if (secretValue(secret.value, fileName) !== undefined) return ok(undefined);
   const { createKey, keyToBytes } = await import('../../../identity/keys/index.ts');
   const written = await writeValue(client, secret.value, fileName, keyToBytes(createKey()));
   return written.ok || written.error.code !== 'conflict' ? written : ok(undefined);

@@ -5,7 +5,7 @@ import { ok, type Result, refuse } from '@hedgerow/core';
 import { scanAddresses } from '../../../host/leaks/index.ts';
 import { wouldStartDocker } from '../../../integrations/docker/connection.ts';
 import { callEngine } from '../../../integrations/docker/engine.ts';
-import { defaultEngine } from '../../../integrations/docker/places.ts';
+import { defaultEngineSocket } from '../../../integrations/docker/places.ts';
 import { mkdirDurably, removeDurably, symlinkDurably } from '../../../support/disk.ts';
 import { namesIn, textOrEmpty } from '../../../support/files.ts';
 import { readInputText } from '../../../support/inputFile.ts';
@@ -28,7 +28,7 @@ export function realHost(caller: CallerContext, timeout: string, programTimeoutM
     node: realNode(caller, timeout, () => watchAgent(host)),
     notify: caller.io.err,
     exec: (program, ...args) => exec(program, args, programTimeoutMs),
-    callDocker: (path, body) => callEngine(defaultEngine, path, body),
+    callDocker: (path, body) => callEngine(defaultEngineSocket, path, body),
     wouldStartDocker,
     isInstalled: (program) =>
       searchPath.split(':').some((directory) => existsSync(join(directory, program))),
