@@ -48,7 +48,7 @@ it('a replica moves to its edited entry in `replicas`, but not to the entry of a
 
 it('the task that applies the replica list continues after an exception', async () => {
   const reported = vi.spyOn(bugs, 'reportBug').mockReturnValue();
-  const rounds = vi.spyOn(deciding, 'settledHolders').mockImplementationOnce(() => {
+  const rounds = vi.spyOn(deciding, 'unanimousMembers').mockImplementationOnce(() => {
     throw new Error('broken on purpose');
   });
   await site.open(0, { replicas: site.entries.slice(0, 1) });

@@ -24,10 +24,10 @@ export async function createAgent(options: AgentOptions): Promise<Result<Agent>>
 /** Starts the servers that the options ask for, and returns the agent whose `stop` closes them. A refusal stops the agent. @internal */
 export async function withServers(agent: Agent, options: AgentOptions): Promise<Result<Agent>> {
   const { api, http, runDir = defaultRunDir } = options;
-  const starts: (() => Promise<Result<ApiServer>>)[] = [];
-  if (api) starts.push(() => serveApi(runDir, agent));
-  if (http !== undefined) starts.push(() => serveHttp(http, agent));
-  if (starts.length === 0) return ok(agent);
+  const serverStarters: (() => Promise<Result<ApiServer>>)[] = [];
+  if (api) serverStarters.push(() => serveApi(runDir, agent));
+  if (http !== undefined) serverStarters.push(() => serveHttp(http, agent));
+  if (serverStarters.length === 0) return ok(agent);
 
   // Buffer the agent's events while the servers start, so that the caller still gets them.
   const events = createEventBuffer(agent);
@@ -38,7 +38,7 @@ export async function withServers(agent: Agent, options: AgentOptions): Promise<
     stopping ??= Promise.all([...servers.map((server) => server.close()), agent.stop()]);
     await stopping;
   }
-  for (const start of starts) {
+  for (const start of serverStarters) {
     const server = await start();
     if (!server.ok) {
       await stop();

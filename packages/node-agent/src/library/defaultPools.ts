@@ -12,21 +12,25 @@ export async function allocateSkippingDisabled(
 ): Promise<Result<readonly DurableAllocation[]>> {
   const { name, signal, requested = [] } = request;
   // A refused request changes nothing, and one for a name that has all its addresses succeeds even in disabled pools.
-  const inAll = await agent.allocateDurable(request);
-  if (inAll.ok || inAll.error.code !== 'no-space') return inAll;
+  const firstAttempt = await agent.allocateDurable(request);
+  if (firstAttempt.ok || firstAttempt.error.code !== 'no-space') return firstAttempt;
   const disabled = agent
     .pools()
-    .filter((pool) => pool.durable && pool.disabled && !requested.some((each) => isIn(pool, each)))
+    .filter(
+      (pool) => pool.durable && pool.disabled && !requested.some((each) => isInPool(pool, each)),
+    )
     .map((pool) => pool.name);
-  if (disabled.length === 0) return inAll;
+  if (disabled.length === 0) return firstAttempt;
   const found = await agent.findDurable({ name, pools: disabled, signal });
   if (!found.ok) return found;
-  const held = found.value.allocations.map(({ pool }) => pool);
-  const pools = request.pools.filter((pool) => held.includes(pool) || !disabled.includes(pool));
-  return pools.length === 0 ? inAll : agent.allocateDurable({ ...request, pools });
+  const allocatedPools = found.value.allocations.map(({ pool }) => pool);
+  const pools = request.pools.filter(
+    (pool) => allocatedPools.includes(pool) || !disabled.includes(pool),
+  );
+  return pools.length === 0 ? firstAttempt : agent.allocateDurable({ ...request, pools });
 }
 
-function isIn({ prefix }: PoolReport, requested: string): boolean {
+function isInPool({ prefix }: PoolReport, requested: string): boolean {
   const address = parseAddress(requested.replace(/\/.*/, ''));
   return address.ok && contains(prefixOf(prefix), address.value);
 }

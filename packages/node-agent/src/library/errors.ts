@@ -40,8 +40,8 @@ export const errorCodes: Readonly<Record<IpamErrorCode, readonly string[]>> = {
   failed: [],
 };
 
-/** Replaces the message of `unverified`. The leader writes that one, and cannot know that the caller is a program. */
-const unverified =
+/** Replaces the message of `unverifiedMessage`. The leader writes that one, and cannot know that the caller is a program. */
+const unverifiedMessage =
   'The pools may have lost their latest allocations, so devices may use addresses that seem free. Compare export() with your devices, then pass the list of all pools to import() with `complete`.';
 
 /** Gives an error its public code, or `fallback` if it has none. A code that changes is kept as `cause`. */
@@ -52,7 +52,7 @@ export function withPublicCode<T>(
   if (result.ok) return result;
   const cause = result.error.code;
   const code = publicCodeOf(cause) ?? fallback;
-  const message = code === 'unverified' ? unverified : inCalls(result.error.message);
+  const message = code === 'unverified' ? unverifiedMessage : inCalls(result.error.message);
   return { ok: false, error: { ...result.error, code, message, ...(code !== cause && { cause }) } };
 }
 
@@ -63,20 +63,20 @@ function publicCodeOf(cause: string): IpamErrorCode | undefined {
 }
 
 /** The refusal of a call that its signal ended. */
-export function aborted(): IpamResult<never> {
+export function refuseAborted(): IpamResult<never> {
   return refuse('aborted', 'The caller aborted the call.');
 }
 
 /** The refusal of a replica that is leaving, has left, was forgotten or was revoked. */
-export function removed(): IpamResult<never> {
+export function refuseRemoved(): IpamResult<never> {
   return refuse(
     'left',
     'This replica is leaving its cluster, or was removed. Use another replica. If `replicas` lists this one, close it and open it again. With invitations, open an empty `stateDir` with `join`.',
   );
 }
 
-/** Like `removed`, for a peer of `openRanges`. */
-export function peerRemoved(): IpamResult<never> {
+/** Like `refuseRemoved`, for a peer of `openRanges`. */
+export function refusePeerRemoved(): IpamResult<never> {
   return refuse(
     'left',
     'This peer has left its cluster or was removed, so other peers may have its ranges. Stop what uses them, and join with an empty `stateDir`.',
@@ -84,7 +84,7 @@ export function peerRemoved(): IpamResult<never> {
 }
 
 /** The refusal of a call after `close`. */
-export function closed(): IpamResult<never> {
+export function refuseClosed(): IpamResult<never> {
   return refuse(
     'stopped',
     'This replica is closed. Call openIpam with the same `stateDir` to reopen it.',

@@ -6,26 +6,26 @@ import type { ForgetOptions, ForgetReport } from '../contract/departures.ts';
 import { loadAuthorityKey, signerOf } from '../identity/keys/index.ts';
 import { authorityKeyPath } from '../store/index.ts';
 import { nameOrId } from '../support/text.ts';
-import type { Running } from './startMember.ts';
+import type { RunningMember } from './startMember.ts';
 
 /** Advances the removal of these members. Returns what it waits for, or undefined once all have departed. */
 type Forgetter = (members: readonly string[]) => Result<string | undefined>;
 
 /** A refused order is repeated after this many milliseconds, because most refusals end once a member's last contact is old. */
-const retryMs = 2_000;
+const retryDelayMs = 2_000;
 
 /**
  * Creates the function to call until the members have departed. It never removes a member that its caller has not
  * named. With `now`, their space skips the hold-down.
  */
 export function createForgetter(
-  running: Running,
+  running: RunningMember,
   options: Pick<ForgetOptions, 'now'> = {},
 ): Forgetter {
   const { agent } = running;
   let last = { order: '', atMs: Number.NEGATIVE_INFINITY };
   return (members) => {
-    const reports = reportsOn(agent, members);
+    const reports = forgetReports(agent, members);
     if (!reports.ok) return reports;
     const pending = reports.value.filter(({ isGone }) => !isGone);
     const connected = pending.find(({ isConnected }) => isConnected);
@@ -41,23 +41,23 @@ export function createForgetter(
     // Without a step, order a plain `forget`, whose refusal says why.
     const next = pending.find(({ member }) => step?.members.includes(member)) ?? pending[0];
     if (next === undefined) return ok(undefined);
-    const forced = step?.action === 'force-forget' ? step.members : [];
-    const named = checkNamed(agent, forced, members);
-    if (!named.ok) return named;
+    const forcedMembers = step?.action === 'force-forget' ? step.members : [];
+    const checked = checkAllRequested(agent, forcedMembers, members);
+    if (!checked.ok) return checked;
     const waiting = ok(next.message ?? 'it is being forgotten.');
-    const order = [next.member, ...forced].join();
+    const order = [next.member, ...forcedMembers].join();
     const isUnderway = next.state === 'running' && order === last.order;
-    if (isUnderway || performance.now() - last.atMs < retryMs) return waiting;
-    if (forced.length === 0 && next.preview?.contactLeftMs)
+    if (isUnderway || performance.now() - last.atMs < retryDelayMs) return waiting;
+    if (forcedMembers.length === 0 && next.preview?.contactLeftMs)
       return ok('it has only just stopped answering.');
     last = { order, atMs: performance.now() };
-    const begun = forget(running, next.member, forced, options);
-    return begun.ok ? waiting : begun;
+    const started = forget(running, next.member, forcedMembers, options);
+    return started.ok ? waiting : started;
   };
 }
 
 /** Finds each member by its name or id. Codes: those of `aboutForget`. */
-function reportsOn(agent: Agent, names: readonly string[]): Result<readonly ForgetReport[]> {
+function forgetReports(agent: Agent, names: readonly string[]): Result<readonly ForgetReport[]> {
   const reports: ForgetReport[] = [];
   for (const name of names) {
     const report = agent.aboutForget(name);
@@ -68,14 +68,16 @@ function reportsOn(agent: Agent, names: readonly string[]): Result<readonly Forg
 }
 
 /** Refuses a force-forget that would remove a current member that the caller has not named. */
-function checkNamed(
+function checkAllRequested(
   agent: Agent,
-  forced: readonly string[],
-  named: readonly string[],
+  forcedMembers: readonly string[],
+  requested: readonly string[],
 ): Result<void> {
-  const needed = reportsOn(agent, forced);
-  if (!needed.ok) return needed;
-  const others = needed.value.filter(({ member, isGone }) => !isGone && !named.includes(member));
+  const reports = forgetReports(agent, forcedMembers);
+  if (!reports.ok) return reports;
+  const others = reports.value.filter(
+    ({ member, isGone }) => !isGone && !requested.includes(member),
+  );
   if (others.length === 0) return ok(undefined);
   return refuse(
     'cannot-remove',
@@ -84,16 +86,16 @@ function checkNamed(
 }
 
 function forget(
-  { agent, membership }: Running,
+  { agent, membership }: RunningMember,
   member: string,
-  forced: readonly string[],
+  forcedMembers: readonly string[],
   options: ForgetOptions,
 ): Result<unknown> {
-  if (forced.length === 0) return agent.forget(member, options);
+  if (forcedMembers.length === 0) return agent.forget(member, options);
   const key = loadAuthorityKey(authorityKeyPath(membership.stateDir));
   if (!key.ok)
     return refuse('not-allowed', `A forced removal needs the authority key. ${key.error.message}`);
-  const orders = forced.map((each) =>
+  const orders = forcedMembers.map((each) =>
     signGiveUp(agent.network, signerOf(key.value), { member: each, heir: agent.member }),
   );
   return agent.forget(member, { ...options, unsafe: { orders } });

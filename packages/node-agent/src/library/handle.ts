@@ -14,7 +14,13 @@ import type {
 } from '../contract/ipam.ts';
 import { checkHolderName } from '../support/holderNames.ts';
 import { allocateSkippingDisabled } from './defaultPools.ts';
-import { aborted, closed, removed, withKeyAdvice, withPublicCode } from './errors.ts';
+import {
+  refuseAborted,
+  refuseClosed,
+  refuseRemoved,
+  withKeyAdvice,
+  withPublicCode,
+} from './errors.ts';
 import { becomeOperator, createInvitation, type Membership } from './invitation.ts';
 import { removeReplicas } from './removeReplica.ts';
 import { setPool } from './setPool.ts';
@@ -24,7 +30,7 @@ import { withoutUndefined } from './withoutUndefined.ts';
 const scopeKinds = { pools: 'a list of texts?', signal: 'an AbortSignal?' } as const;
 
 /** The option types of the methods that accept more options than those of `IpamScope`. */
-const kinds = {
+const optionKinds = {
   allocate: {
     ...scopeKinds,
     requested: 'a list of texts?',
@@ -51,7 +57,7 @@ const kinds = {
  * A result whose allocations all have names. The agent's types make the name optional, but in a `durable=only` pool it
  * is always known.
  */
-type Named<T = readonly IpamAllocation[]> = Promise<Result<T>>;
+type NamedResult<T = readonly IpamAllocation[]> = Promise<Result<T>>;
 
 /** Creates the object that `openIpam` returns. */
 export function ipamHandle(agent: Agent, membership: Membership): Ipam {
@@ -59,7 +65,7 @@ export function ipamHandle(agent: Agent, membership: Membership): Ipam {
   const poolNames = trackPools(agent);
 
   function check<T extends object>(options: T, expected: OptionKinds<T>): Result<T> {
-    return closing.signal.aborted ? closed() : checkStrictOptions(options, expected);
+    return closing.signal.aborted ? refuseClosed() : checkStrictOptions(options, expected);
   }
 
   function close(): Promise<void> {
@@ -112,15 +118,15 @@ function addressMethods(
   const isRemoved = trackRemoval(agent);
 
   /** Checks a call's options, and runs it on the pools that they select. */
-  async function inPools<T extends IpamScope, Value>(
+  async function runInPools<T extends IpamScope, Value>(
     options: T,
     expected: OptionKinds<T>,
     call: (pools: readonly string[]) => Promise<Result<Value>>,
   ): Promise<IpamResult<Value>> {
     const checked = check(options, expected);
     if (!checked.ok) return withPublicCode(checked);
-    if (options.signal?.aborted) return aborted();
-    if (isRemoved()) return removed();
+    if (options.signal?.aborted) return refuseAborted();
+    if (isRemoved()) return refuseRemoved();
     const pools = selectPools(poolNames(), options);
     const outcome = pools.ok ? await call(pools.value) : pools;
     const awaitsUpgrade = !outcome.ok && outcome.error.code === 'too-old';
@@ -129,42 +135,52 @@ function addressMethods(
 
   return {
     allocate: (name, options = {}) =>
-      inPools(options, kinds.allocate, async (pools) => {
+      runInPools(options, optionKinds.allocate, async (pools) => {
         const fallbacks = checkFallbacks(poolNames(), options);
         if (!fallbacks.ok) return fallbacks;
         const request = { ...withoutUndefined(options), name, pools };
         const allocated = options.pools
           ? agent.allocateDurable(request)
           : allocateSkippingDisabled(agent, request);
-        return allocated as Named<readonly [IpamAllocation, ...IpamAllocation[]]>;
+        return allocated as NamedResult<readonly [IpamAllocation, ...IpamAllocation[]]>;
       }),
     update: (name, options) =>
-      inPools(options, kinds.update, () => {
+      runInPools(options, optionKinds.update, () => {
         const updated = agent.updateDurable({ ...options, name, newName: options.name });
-        return updated as Named<readonly [IpamAllocation, ...IpamAllocation[]]>;
+        return updated as NamedResult<readonly [IpamAllocation, ...IpamAllocation[]]>;
       }),
     lookup: (name, options = {}) =>
-      inPools(options, scopeKinds, async (pools) => {
-        const named = checkName(name);
-        if (!named.ok) return named;
-        const found = await (agent.findDurable({ ...options, name, pools }) as Named<IpamList>);
+      runInPools(options, scopeKinds, async (pools) => {
+        const nameCheck = checkName(name);
+        if (!nameCheck.ok) return nameCheck;
+        const found = await (agent.findDurable({
+          ...options,
+          name,
+          pools,
+        }) as NamedResult<IpamList>);
         return found.ok ? ok(found.value.allocations) : found;
       }),
     release: (name, options = {}) =>
-      inPools(options, kinds.release, async (pools) => {
-        const named = checkName(name);
-        return named.ok ? (agent.releaseDurable({ ...options, name, pools }) as Named) : named;
+      runInPools(options, optionKinds.release, async (pools) => {
+        const nameCheck = checkName(name);
+        return nameCheck.ok
+          ? (agent.releaseDurable({ ...options, name, pools }) as NamedResult)
+          : nameCheck;
       }),
     list: (options = {}) =>
-      inPools(
+      runInPools(
         options,
-        kinds.list,
-        (pools) => agent.findDurable({ ...options, pools }) as Named<IpamList>,
+        optionKinds.list,
+        (pools) => agent.findDurable({ ...options, pools }) as NamedResult<IpamList>,
       ),
     export: (options = {}) =>
-      inPools(options, kinds.export, (pools) => agent.exportDurable({ ...options, pools })),
+      runInPools(options, optionKinds.export, (pools) =>
+        agent.exportDurable({ ...options, pools }),
+      ),
     import: (data, options = {}) =>
-      inPools(options, kinds.import, (pools) => agent.importDurable(data, { ...options, pools })),
+      runInPools(options, optionKinds.import, (pools) =>
+        agent.importDurable(data, { ...options, pools }),
+      ),
   };
 }
 

@@ -4,8 +4,8 @@ import type { Ipam, IpamOptions, IpamResult } from '../contract/ipam.ts';
 import { withPublicCode } from './errors.ts';
 import { ipamHandle } from './handle.ts';
 import { openMember } from './openMember.ts';
-import { settingsOf } from './options.ts';
-import { parseDurablePools, warnOfPools } from './poolSpecs.ts';
+import { parseSettings } from './options.ts';
+import { parseDurablePools, warnOfIgnoredPools } from './poolSpecs.ts';
 
 /**
  * Starts a replica of an allocator inside this program. It reopens the replica in `stateDir`, without waiting for the others. If that
@@ -17,11 +17,11 @@ import { parseDurablePools, warnOfPools } from './poolSpecs.ts';
 export async function openIpam<Value = unknown>(
   options: IpamOptions,
 ): Promise<IpamResult<Ipam<Value>>> {
-  const settings = settingsOf(options, parseDurablePools);
+  const settings = parseSettings(options, parseDurablePools);
   if (!settings.ok) return withPublicCode(settings, 'cannot-start');
   const running = await openMember(settings.value, options);
   if (!running.ok) return withPublicCode(running, 'cannot-start');
   const { agent, membership } = running.value;
-  warnOfPools(agent, membership.genesis, options.pools ?? []);
+  warnOfIgnoredPools(agent, membership.genesis, options.pools ?? []);
   return ok(ipamHandle(agent, membership) as Ipam<Value>);
 }

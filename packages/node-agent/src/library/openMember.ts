@@ -6,23 +6,23 @@ import type { Agent } from '../contract/agent.ts';
 import type { IpamOptions } from '../contract/ipam.ts';
 import { checkInterfaces } from '../host/machine/host.ts';
 import { checkUnused } from '../store/index.ts';
-import { aborted } from './errors.ts';
+import { refuseAborted } from './errors.ts';
 import { joinOrFound } from './firstStart.ts';
 import { becomeOperator } from './invitation.ts';
 import type { Settings } from './options.ts';
-import { asSoleStart } from './soleStart.ts';
-import { type Running, startMember } from './startMember.ts';
+import { withStartLock } from './soleStart.ts';
+import { type RunningMember, startMember } from './startMember.ts';
 import { termsFor } from './terms.ts';
-import { untilGuarded } from './untilGuarded.ts';
+import { waitForGuardians } from './untilGuarded.ts';
 
 /** A new replica waits this many milliseconds to become part of the quorum. */
-const firstStartMs = 60_000;
+const firstStartTimeoutMs = 60_000;
 
 /** Starts the member. A new replica waits until it is part of the quorum. A refusal leaves nothing running. */
 export async function openMember(
   settings: Settings,
   options: IpamOptions,
-): Promise<Result<Running>> {
+): Promise<Result<RunningMember>> {
   if (process.platform === 'win32')
     return refuse(
       'cannot-start',
@@ -30,13 +30,13 @@ export async function openMember(
     );
   const interfaces = checkInterfaces();
   if (!interfaces.ok) return interfaces;
-  if (options.signal?.aborted) return aborted();
-  const running = await asSoleStart(settings.agent.stateDir, () => start(settings, options));
+  if (options.signal?.aborted) return refuseAborted();
+  const running = await withStartLock(settings.agent.stateDir, () => start(settings, options));
   if (!running.ok) return running;
   const { agent, membership } = running.value;
   if (options.signal?.aborted) {
     await agent.stop();
-    return aborted();
+    return refuseAborted();
   }
   // Ignore a failure, because allocation needs no operator role. `invite` and `remove` try again, and report errors.
   becomeOperator(agent, membership);
@@ -44,39 +44,42 @@ export async function openMember(
   return running;
 }
 
-async function start(settings: Settings, options: IpamOptions): Promise<Result<Running>> {
+async function start(settings: Settings, options: IpamOptions): Promise<Result<RunningMember>> {
   const { list, agent, invitation } = settings;
   if (list !== undefined) {
     // This module loads the network code, which a static import would add to the start of every program.
-    const { openListed } = await import('./replicas/open.ts');
-    return openListed(settings, list, options);
+    const { openListedReplica } = await import('./replicas/open.ts');
+    return openListedReplica(settings, list, options);
   }
   return checkUnused(agent.stateDir).ok
     ? startNew(settings, options)
     : startMember(agent, invitation);
 }
 
-async function startNew(settings: Settings, options: IpamOptions): Promise<Result<Running>> {
+async function startNew(settings: Settings, options: IpamOptions): Promise<Result<RunningMember>> {
   const { invitation, agent: agentOptions } = settings;
-  const made = await joinOrFound({ ...options, stateDir: agentOptions.stateDir }, settings);
-  if (!made.ok) return made;
-  const started = await startMember(withPortSharing(agentOptions, made.value), invitation);
-  await made.value.release?.();
+  const initialized = await joinOrFound({ ...options, stateDir: agentOptions.stateDir }, settings);
+  if (!initialized.ok) return initialized;
+  const started = await startMember(withPortSharing(agentOptions, initialized.value), invitation);
+  await initialized.value.release?.();
   // A peer of `openRanges` has no vote to wait for.
   if (!started.ok || isForRanges(agentOptions)) return started;
   const { agent } = started.value;
-  const ready = await untilVoting(agent, options.signal);
+  const ready = await waitUntilVoting(agent, options.signal);
   if (!ready.ok) {
     await agent.stop();
     return ready;
   }
-  await untilGuarded(agent, options.signal);
-  if (options.name) warnOfNamesakes(agent, options.name);
+  await waitForGuardians(agent, options.signal);
+  if (options.name) warnOfDuplicateName(agent, options.name);
   return started;
 }
 
-async function untilVoting(agent: Agent, signal: AbortSignal | undefined): Promise<Result<void>> {
-  const timeout = AbortSignal.timeout(firstStartMs);
+async function waitUntilVoting(
+  agent: Agent,
+  signal: AbortSignal | undefined,
+): Promise<Result<void>> {
+  const timeout = AbortSignal.timeout(firstStartTimeoutMs);
   const ready = await agent.untilReady({ signal: AbortSignal.any([timeout, signal ?? timeout]) });
   if (ready.ok || !timeout.aborted) return ready;
   return refuse(
@@ -87,9 +90,9 @@ async function untilVoting(agent: Agent, signal: AbortSignal | undefined): Promi
 
 function warnOfCreate(agent: Agent, settings: Settings, { create, join }: IpamOptions): void {
   if (!create || join || agent.members().length < 2) return;
-  const { opener, noun } = termsFor(settings.agent);
+  const { openFunction, noun } = termsFor(settings.agent);
   process.emitWarning(
-    `${opener}: this ${noun} already has a cluster, so remove \`create\`. On an empty volume it could found a second one, which would allocate the same addresses.`,
+    `${openFunction}: this ${noun} already has a cluster, so remove \`create\`. On an empty volume it could found a second one, which would allocate the same addresses.`,
     { code: 'HEDGEROW_CREATE' },
   );
 }
@@ -98,7 +101,7 @@ function warnOfCreate(agent: Agent, settings: Settings, { create, join }: IpamOp
  * Warns if another member has this replica's name. A replica that lost its disk joins as a new member, and the old
  * one stays a member although it loses its vote.
  */
-function warnOfNamesakes(agent: Agent, ownName: string): void {
+function warnOfDuplicateName(agent: Agent, ownName: string): void {
   for (const { member, name, isGone } of agent.members()) {
     if (name !== ownName || isGone || member === agent.member) continue;
     process.emitWarning(

@@ -44,11 +44,11 @@ const optionKinds: OptionKinds<IpamOptions> = {
   alone: 'true or false?',
 };
 
-/** Parses the options, and refuses unknown ones. `moreKinds` admits further options of the agent. */
-export function settingsOf(
+/** Parses the options, and refuses unknown ones. `extraKinds` admits further options of the agent. */
+export function parseSettings(
   options: IpamOptions,
   parsePools: (specs: readonly string[]) => Result<readonly Pool[]>,
-  moreKinds: Partial<OptionKinds<AgentOptions>> = {},
+  extraKinds: Partial<OptionKinds<AgentOptions>> = {},
 ): Result<Settings> {
   // The general check would quote the value.
   if (options?.secret !== undefined && typeof options.secret !== 'string')
@@ -58,7 +58,7 @@ export function settingsOf(
       'bad-option',
       '`log` must be an object with the methods debug, info, warn and error, such as `console` or a pino logger.',
     );
-  const checked = checkStrictOptions(options, { ...moreKinds, ...optionKinds });
+  const checked = checkStrictOptions(options, { ...extraKinds, ...optionKinds });
   if (!checked.ok) return checked;
   const {
     pools: specs = [],
@@ -69,10 +69,10 @@ export function settingsOf(
     cluster,
     signal,
     tuning,
-    ...forAgent
+    ...agentFields
   } = options;
   const agent = agentOptionsOf({
-    ...withoutUndefined(forAgent),
+    ...withoutUndefined(agentFields),
     ...(tuning && { tuning: withoutUndefined(tuning) }),
   });
   if (!agent.ok) return agent;

@@ -19,12 +19,12 @@ export function parseDurablePools(specs: readonly string[]): Result<readonly Poo
   const pools = parseNewPools(specs.map(withDurable));
   if (pools.ok) return pools;
   // Parse the pools again without the added `durable=only`, so that the error quotes what the caller wrote.
-  const written = parseNewPools(specs);
-  return withPublicCode(written.ok ? pools : written, 'bad-pool');
+  const asWritten = parseNewPools(specs);
+  return withPublicCode(asWritten.ok ? pools : asWritten, 'bad-pool');
 }
 
 /** The settings of a valid definition that can change later, as `Agent.planPool` takes them. */
-export function changeableIn(spec: string): readonly string[] {
+export function changeableSettings(spec: string): readonly string[] {
   const [head = '', ...tail] = spec.split(',');
   const [, addresses = ''] = head.split('=');
   const settings = addresses.includes('-') ? [`range=${addresses.split('/')[0]}`, ...tail] : tail;
@@ -39,12 +39,16 @@ export function hasHadPrefix(current: PoolReport, { prefix }: Pool): boolean {
 }
 
 /** Warns of each valid definition that describes neither a pool at the founding nor a present one. */
-export function warnOfPools(agent: Agent, genesis: Uint8Array, specs: readonly string[]): void {
-  const founded = must(decodeGenesis(genesis)).pools;
+export function warnOfIgnoredPools(
+  agent: Agent,
+  genesis: Uint8Array,
+  specs: readonly string[],
+): void {
+  const genesisPools = must(decodeGenesis(genesis)).pools;
   for (const spec of specs) {
     const [pool] = must(parseDurablePools([spec])) as readonly [Pool];
-    if (founded.some((each) => isDeepStrictEqual(each, pool))) continue;
-    if (isInEffect(agent, pool, changeableIn(spec))) continue;
+    if (genesisPools.some((each) => isDeepStrictEqual(each, pool))) continue;
+    if (isInEffect(agent, pool, changeableSettings(spec))) continue;
     process.emitWarning(
       `openIpam: \`pools\` applies only to a new cluster, and this one lacks that definition of "${pool.name}". To apply it, call setPool('${spec}').`,
       { code: 'HEDGEROW_POOLS' },

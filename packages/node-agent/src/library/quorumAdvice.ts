@@ -10,7 +10,7 @@ export const forceAdvice: string =
   'Start the other replicas. If their volumes are lost, call remove() with `force` on a replica that has kept its volume.';
 
 /** The remedy for moved volumes that wait for a lost one. */
-export const aloneAdvice: string =
+export const movedVolumeAdvice: string =
   'A replica whose volume was moved or restored does not vote until the others confirm it, so start them. Only if their volumes are lost, and each moved volume is the latest and only copy, open the moved replicas once with `alone: true`.';
 
 /** True if this replica cannot finish its start until others confirm its moved volume. */
@@ -21,11 +21,13 @@ export function awaitsConfirmation(agent: Agent): boolean {
 /** True if a majority of the voters is connected, but forms no quorum. That is also so during an election. */
 export function areVotesWithheld(agent: Agent): boolean {
   const { state, voters = [] } = agent.status().sharedNames ?? {};
-  const reached = agent.members().filter((each) => each.connected && voters.includes(each.member));
-  return state === 'no-quorum' && reached.length > voters.length / 2;
+  const connectedVoters = agent
+    .members()
+    .filter((each) => each.connected && voters.includes(each.member));
+  return state === 'no-quorum' && connectedVoters.length > voters.length / 2;
 }
 
 /** True if the missing quorum points to a moved volume, here or on a connected replica. */
-export function needsAlone(agent: Agent): boolean {
+export function needsAloneOption(agent: Agent): boolean {
   return awaitsConfirmation(agent) || areVotesWithheld(agent);
 }

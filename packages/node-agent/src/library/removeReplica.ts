@@ -5,34 +5,34 @@ import type { Agent } from '../contract/agent.ts';
 import type { ForgetReport } from '../contract/departures.ts';
 import type { IpamRemoval } from '../contract/ipam.ts';
 import { nameOrId } from '../support/text.ts';
-import { aborted } from './errors.ts';
+import { refuseAborted } from './errors.ts';
 import { createForgetter } from './forgetLost.ts';
 import {
-  aloneAdvice,
   areVotesWithheld,
   awaitsConfirmation,
   eraseAdvice,
-  needsAlone,
+  movedVolumeAdvice,
+  needsAloneOption,
 } from './quorumAdvice.ts';
-import type { Running } from './startMember.ts';
+import type { RunningMember } from './startMember.ts';
 
 /**
  * The longest wait for a replica's removal, in milliseconds. It must exceed three heartbeat intervals, because a
  * replica that lost power counts as running for that long.
  */
 const removalTimeoutMs = 300_000;
-const pollMs = 100;
+const pollIntervalMs = 100;
 
 /** Advances a removal. Returns what the removal waits for, or undefined once it is complete. */
 type Step = () => Promise<Result<string | undefined>>;
 
 /** Implements `Ipam.remove`. */
 export async function removeReplicas(
-  running: Running,
+  running: RunningMember,
   replicas: readonly string[],
   { force, signal }: IpamRemoval,
 ): Promise<Result<void>> {
-  if (signal?.aborted) return aborted();
+  if (signal?.aborted) return refuseAborted();
   if (replicas.length === 0) return refuse('bad-option', 'Name at least one replica to remove.');
   if (force) return removeLost(running, replicas, signal);
   for (const replica of replicas) {
@@ -43,7 +43,7 @@ export async function removeReplicas(
 }
 
 async function removeLost(
-  running: Running,
+  running: RunningMember,
   replicas: readonly string[],
   signal: AbortSignal | undefined,
 ): Promise<Result<void>> {
@@ -54,11 +54,11 @@ async function removeLost(
     if (!found.ok) return found;
     lost.push(found.value);
   }
-  const able = await checkRemainingVote(agent, lost, signal);
-  if (!able.ok) return able;
+  const precheck = await checkSurvivorsVote(agent, lost, signal);
+  if (!precheck.ok) return precheck;
   const members = lost.map(({ member }) => member);
   const forget = createForgetter(running);
-  const outcome = await untilRemoved(replicas.join(', '), signal, async () => {
+  const outcome = await waitUntilRemoved(replicas.join(', '), signal, async () => {
     const waiting = forget(members);
     if (!waiting.ok || waiting.value !== undefined) return waiting;
     const { state, voters = [] } = agent.status().sharedNames ?? {};
@@ -78,25 +78,25 @@ async function removeLost(
 export function findLost(agent: Agent, replica: string): Result<ForgetReport> {
   const found = agent.aboutForget(replica);
   if (found.ok || found.error.code !== 'ambiguous') return found;
-  const [lost, ...others] = unreachableNamed(agent, replica);
+  const [lost, ...others] = unreachableIdsByName(agent, replica);
   if (lost !== undefined && others.length === 0) return agent.aboutForget(lost);
-  return ambiguous(agent, replica, found.error.message);
+  return refuseAmbiguous(agent, replica, found.error.message);
 }
 
-function unreachableNamed(agent: Agent, name: string): readonly string[] {
+function unreachableIdsByName(agent: Agent, name: string): readonly string[] {
   return agent
     .status()
     .peers.filter((each) => each.name === name && !each.connected && !each.apart && !each.gone)
     .map(({ member }) => member);
 }
 
-function ambiguous(agent: Agent, name: string, message: string): Result<never> {
-  const ids = unreachableNamed(agent, name).join(', ');
+function refuseAmbiguous(agent: Agent, name: string, message: string): Result<never> {
+  const ids = unreachableIdsByName(agent, name).join(', ');
   return refuse('ambiguous', ids === '' ? message : `${message} Unreachable: ${ids}.`);
 }
 
 /** Refuses a forced removal that could never finish, because the remaining replicas do not vote. */
-async function checkRemainingVote(
+async function checkSurvivorsVote(
   agent: Agent,
   lost: readonly ForgetReport[],
   signal: AbortSignal | undefined,
@@ -106,16 +106,19 @@ async function checkRemainingVote(
     .filter(({ member, isGone }) => !isGone && !lost.some((each) => each.member === member));
   // A sole survivor needs no vote, and no peer remains that could confirm it.
   if (remaining.length === 1) return ok(undefined);
-  if (awaitsConfirmation(agent)) return notVoting('cannot-remove');
+  if (awaitsConfirmation(agent)) return refuseNoQuorum('cannot-remove');
   const needsForce = lost.some(({ preview }) => preview?.forceWith.length);
   if (needsForce || !areVotesWithheld(agent)) return ok(undefined);
   // The lookup waits for an election that is under way.
   const quorum = await agent.findDurable({ name: agent.member, signal });
-  return !quorum.ok && quorum.error.code === 'not-ready' ? notVoting('cannot-remove') : quorum;
+  return !quorum.ok && quorum.error.code === 'not-ready' ? refuseNoQuorum('cannot-remove') : quorum;
 }
 
-function notVoting(code: 'cannot-remove' | 'not-ready'): Result<never> {
-  return refuse(code, `The running replicas form no quorum. Nothing was changed. ${aloneAdvice}`);
+function refuseNoQuorum(code: 'cannot-remove' | 'not-ready'): Result<never> {
+  return refuse(
+    code,
+    `The running replicas form no quorum. Nothing was changed. ${movedVolumeAdvice}`,
+  );
 }
 
 /** Removes a replica from a cluster that has a quorum, and waits until the removal is complete. */
@@ -124,16 +127,16 @@ export async function removeReplica(
   replica: string,
   signal: AbortSignal | undefined,
 ): Promise<Result<void>> {
-  if (signal?.aborted) return aborted();
+  if (signal?.aborted) return refuseAborted();
   const found = agent.aboutForget(replica);
   if (!found.ok && found.error.code === 'ambiguous')
-    return ambiguous(agent, replica, found.error.message);
+    return refuseAmbiguous(agent, replica, found.error.message);
   if (!found.ok && found.error.code !== 'self') return found;
   if (found.ok) {
     // Look up an arbitrary name to check for a quorum, without which the removal could not finish.
     const quorum = await agent.findDurable({ name: found.value.member, signal });
     if (!quorum.ok && quorum.error.code === 'not-ready') {
-      if (needsAlone(agent)) return notVoting('not-ready');
+      if (needsAloneOption(agent)) return refuseNoQuorum('not-ready');
       return refuse(
         'not-ready',
         `${quorum.error.message} If those replicas are permanently lost, pass them all to remove() with \`force\`, and ${eraseAdvice}`,
@@ -141,12 +144,12 @@ export async function removeReplica(
     }
     if (!quorum.ok) return quorum;
   }
-  const step = found.ok ? removalOf(agent, found.value.member) : () => leave(agent);
-  return untilRemoved(replica, signal, step);
+  const step = found.ok ? createRemovalStep(agent, found.value.member) : () => leave(agent);
+  return waitUntilRemoved(replica, signal, step);
 }
 
 /** Repeats `step` until the removal is complete. Codes: its own, and `unconfirmed`. */
-export async function untilRemoved(
+export async function waitUntilRemoved(
   replica: string,
   signal: AbortSignal | undefined,
   step: Step,
@@ -156,7 +159,7 @@ export async function untilRemoved(
     const waiting = await step();
     if (!waiting.ok) return waiting;
     if (waiting.value === undefined) return ok(undefined);
-    await sleep(pollMs);
+    await sleep(pollIntervalMs);
     if (signal?.aborted || performance.now() > deadline)
       return refuse(
         'unconfirmed',
@@ -176,8 +179,8 @@ async function leave(agent: Agent): ReturnType<Step> {
       'alone',
       'This is the last replica, so its names would be lost. Add another one first. To end the cluster, close it and delete its state directory.',
     );
-  const able = state === 'no' ? await checkOthersRun(agent, agent.member) : ok(undefined);
-  if (!able.ok) return able;
+  const precheck = state === 'no' ? await checkOthersRunning(agent, agent.member) : ok(undefined);
+  if (!precheck.ok) return precheck;
   const report = agent.leave();
   if (!report.ok) return report;
   return ok(report.value.waiting[0]?.message ?? 'it is leaving.');
@@ -187,8 +190,8 @@ async function leave(agent: Agent): ReturnType<Step> {
  * Returns the function that advances a member's removal. Each call chooses again between `leave` and `forget`, because
  * the replica may stop during its leave, or only seem connected.
  */
-function removalOf(agent: Agent, member: string): Step {
-  let ordered: 'leave' | 'forget' | undefined;
+function createRemovalStep(agent: Agent, member: string): Step {
+  let lastOrder: 'leave' | 'forget' | undefined;
   return async () => {
     const report = agent.aboutForget(member);
     if (!report.ok) return report;
@@ -199,20 +202,20 @@ function removalOf(agent: Agent, member: string): Step {
       state,
       message = 'it is being forgotten.',
     } = report.value;
-    if (isGone && state !== 'running') return ok(remainingDuty(agent, report.value));
-    if (ordered === 'forget')
+    if (isGone && state !== 'running') return ok(whyStillNeeded(agent, report.value));
+    if (lastOrder === 'forget')
       return state === 'refused' ? refuse('cannot-remove', message) : ok(message);
     if (isConnected) {
-      if (ordered === 'leave') return ok('it is leaving.');
+      if (lastOrder === 'leave') return ok('it is leaving.');
       const sent = await orderLeave(agent, member);
       if (!sent.ok && sent.error.code !== 'not-connected') return sent;
-      if (sent.ok) ordered = 'leave';
+      if (sent.ok) lastOrder = 'leave';
       return ok('it is still connected.');
     }
     if (preview?.contactLeftMs) return ok('it has only just stopped answering.');
-    const begun = agent.forget(member, {});
-    ordered = 'forget';
-    return begun.ok ? ok(message) : begun;
+    const started = agent.forget(member, {});
+    lastOrder = 'forget';
+    return started.ok ? ok(message) : started;
   };
 }
 
@@ -220,24 +223,24 @@ function removalOf(agent: Agent, member: string): Step {
  * Says what the cluster still needs a departed member for, if anything. A member counts as departed before others have
  * taken over its duties, and the caller must not stop it until they have.
  */
-function remainingDuty(agent: Agent, { member, isConnected }: ForgetReport): string | undefined {
+function whyStillNeeded(agent: Agent, { member, isConnected }: ForgetReport): string | undefined {
   if (agent.status().sharedNames?.voters.includes(member)) return 'it still votes.';
-  const guards = agent
+  const isGuardian = agent
     .members()
     .some((each) => !each.isGone && each.guardians?.members.includes(member));
-  return isConnected && guards ? 'it is still a guardian.' : undefined;
+  return isConnected && isGuardian ? 'it is still a guardian.' : undefined;
 }
 
 async function orderLeave(agent: Agent, member: string): Promise<Result<unknown>> {
-  const able = await checkOthersRun(agent, member);
-  return able.ok ? agent.orderLeave(member) : able;
+  const precheck = await checkOthersRunning(agent, member);
+  return precheck.ok ? agent.orderLeave(member) : precheck;
 }
 
 /**
  * Checks that the replicas that stay are running. A leave cannot be undone, and they might have no quorum afterwards if
  * one of them is down.
  */
-async function checkOthersRun(agent: Agent, leaver: string): Promise<Result<void>> {
+async function checkOthersRunning(agent: Agent, leaver: string): Promise<Result<void>> {
   const nodes = await agent.nodes();
   const down = nodes.filter(({ member, state }) => member !== leaver && state === 'silent');
   if (down.length === 0) return ok(undefined);

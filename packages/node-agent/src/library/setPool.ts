@@ -9,14 +9,14 @@ import type { Pool } from '@hedgerow/core/pool';
 import type { Agent } from '../contract/agent.ts';
 import type { AdditionPlan, PoolPlan, PoolReport } from '../contract/pools.ts';
 import { signerOf } from '../identity/keys/index.ts';
-import { aborted } from './errors.ts';
+import { refuseAborted } from './errors.ts';
 import { becomeOperator, type Membership } from './invitation.ts';
-import { changeableIn, hasHadPrefix, parseDurablePools, withDurable } from './poolSpecs.ts';
+import { changeableSettings, hasHadPrefix, parseDurablePools, withDurable } from './poolSpecs.ts';
 
 /** How long a call waits for the replica that adds space, and how often it checks. */
-const [additionTimeoutMs, pollMs] = [30_000, 50];
+const [additionTimeoutMs, pollIntervalMs] = [30_000, 50];
 
-interface Call {
+interface CallContext {
   readonly agent: Agent;
   readonly signer: Signer;
   readonly signal: AbortSignal;
@@ -33,7 +33,7 @@ export async function setPool(
     return refuse('bad-pool', 'Pass the pool as a string, such as "vpn=10.8.0.0/19".');
   const parsed = parseDurablePools([spec]);
   if (!parsed.ok) return parsed;
-  if (signal.aborted) return aborted();
+  if (signal.aborted) return refuseAborted();
   const key = becomeOperator(agent, membership);
   if (!key.ok) return key;
   if (key.value === undefined)
@@ -49,7 +49,7 @@ export async function setPool(
 }
 
 async function changePool(
-  call: Call,
+  call: CallContext,
   current: PoolReport,
   pool: Pool,
   spec: string,
@@ -85,12 +85,12 @@ async function changePool(
   return addSpace(call, () => agent.planGrowth(pool.name, pool.prefix, signer.member));
 }
 
-function publish({ agent, signer }: Call, { change }: PoolPlan): Result<void> {
+function publish({ agent, signer }: CallContext, { change }: PoolPlan): Result<void> {
   return agent.publishMembership([encodeEntry(signProperties(signer, change))]);
 }
 
 /** Makes a change that moves the gateway, unless a name holds the new one. */
-async function moveGateway(call: Call, name: string, spec: string): Promise<Result<void>> {
+async function moveGateway(call: CallContext, name: string, spec: string): Promise<Result<void>> {
   const { agent, signal } = call;
   const scope = { pools: [name], signal };
   // The plan checks this replica's copy of the names, which any lookup brings up to date.
@@ -103,8 +103,8 @@ async function moveGateway(call: Call, name: string, spec: string): Promise<Resu
   if (!published.ok) return published;
   // Pool changes are not in the name log, so an allocation that was under way may have got the address.
   const { gateway: address } = plan.value.after;
-  const late = await agent.findDurable({ ...scope, address });
-  const [holder] = late.ok ? late.value.allocations : [];
+  const recheck = await agent.findDurable({ ...scope, address });
+  const [holder] = recheck.ok ? recheck.value.allocations : [];
   if (holder === undefined) return ok(undefined);
   return refuse(
     'taken',
@@ -114,11 +114,11 @@ async function moveGateway(call: Call, name: string, spec: string): Promise<Resu
 
 /** Plans the change to the properties that `spec` lists. Returns undefined if the pool already has them. */
 function planProperties(
-  { agent, signer }: Call,
+  { agent, signer }: CallContext,
   name: string,
   spec: string,
 ): Result<PoolPlan | undefined> {
-  const changes = changeableIn(spec);
+  const changes = changeableSettings(spec);
   if (changes.length === 0) return ok(undefined);
   const plan = agent.planPool(name, changes, signer.member);
   return !plan.ok && plan.error.code === 'same' ? ok(undefined) : plan;
@@ -126,27 +126,30 @@ function planProperties(
 
 /** Publishes the request for a new or wider pool, and waits until `plan` finds nothing left to do. */
 async function addSpace(
-  { agent, signer, signal }: Call,
+  { agent, signer, signal }: CallContext,
   plan: () => Result<AdditionPlan>,
 ): Promise<Result<void>> {
   const timeout = AbortSignal.timeout(additionTimeoutMs);
-  let waits: string | undefined;
+  let waitReason: string | undefined;
   while (!signal.aborted && !timeout.aborted) {
     const next = plan();
     if (next.ok) {
-      if (waits === undefined && !next.value.isAsked) {
+      if (waitReason === undefined && !next.value.isAsked) {
         const request = encodeEntry(signAddition(signer, next.value.addition));
         const published = agent.publishMembership([request]);
         if (!published.ok) return published;
       }
-      waits = next.value.waits;
+      waitReason = next.value.waits;
     } else if (next.error.code === 'same') return ok(undefined);
     // A replica that has just joined announces its version in a moment.
     else if (next.error.code !== 'version-unknown') return next;
-    await sleep(pollMs);
+    await sleep(pollIntervalMs);
   }
-  if (waits !== undefined)
-    return refuse('unconfirmed', `The change of the pool stays requested, and waits ${waits}.`);
-  if (signal.aborted) return aborted();
+  if (waitReason !== undefined)
+    return refuse(
+      'unconfirmed',
+      `The change of the pool stays requested, and waits ${waitReason}.`,
+    );
+  if (signal.aborted) return refuseAborted();
   return refuse('not-ready', 'A replica has never announced its version. Start it, or remove it.');
 }

@@ -10,44 +10,44 @@ import { ok, type Result, refuse } from '@hedgerow/core';
 import type { IpamOptions } from '../contract/ipam.ts';
 import { defaultListen, parseAgentAddress } from '../transport/agentAddress.ts';
 import { socketLookup } from '../transport/hostLookup.ts';
-import { aborted } from './errors.ts';
+import { refuseAborted } from './errors.ts';
 
 /** A peer that accepts no connection within this many milliseconds counts as absent. */
-const probeMs = 3_000;
+const probeTimeoutMs = 3_000;
 /** The pause between two rounds of probes. A founder's port is closed for a moment, while its agent takes it over. */
-const pauseMs = 500;
+const probeIntervalMs = 500;
 const ticketPrefix = 'hedgerow-founding ';
 /** Sorts before every ticket, so that a peer that has a cluster always wins. */
-const running = '';
+const runningPeerTicket = '';
 
 /** Succeeds if this replica may found, and returns the function that frees its port. Codes: `cluster-exists`, `aborted`. */
 export async function claimFounding(options: IpamOptions): Promise<Result<() => Promise<void>>> {
   const { peers = [], listen = defaultListen } = options;
   if (peers.length === 0) return ok(async () => {});
   const ticket = ticketPrefix + randomUUID();
-  const servers = await Promise.all(listen.map((address) => showTicket(address, ticket)));
+  const servers = await Promise.all(listen.map((address) => serveTicket(address, ticket)));
   const release = async (): Promise<void> => {
     for (const server of servers) server.close();
   };
-  const won = await outlastPeers(options, ticket);
-  if (won.ok && servers.some(({ listening }) => listening) === listen.length > 0)
+  const election = await electFounder(options, ticket);
+  if (election.ok && servers.some(({ listening }) => listening) === listen.length > 0)
     return ok(release);
   await release();
-  if (!won.ok) return won;
+  if (!election.ok) return election;
   return refuse(
     'listen-failed',
     `Cannot listen on ${listen.join(', ')}, so no cluster was founded. Choose a free port of this host with \`listen\`.`,
   );
 }
 
-async function outlastPeers(
+async function electFounder(
   { stateDir, peers = [], signal }: IpamOptions,
   ticket: string,
 ): Promise<Result<void>> {
   let wasAlone = false;
   for (;;) {
-    const tickets = await Promise.all(peers.map((peer) => ticketAt(peer, signal)));
-    if (signal?.aborted) return aborted();
+    const tickets = await Promise.all(peers.map((peer) => fetchTicket(peer, signal)));
+    if (signal?.aborted) return refuseAborted();
     const winner = peers.find((_, at) => (tickets[at] ?? ticket) < ticket);
     if (winner !== undefined)
       return refuse(
@@ -57,12 +57,12 @@ async function outlastPeers(
     const isAlone = tickets.every((each) => each === undefined || each === ticket);
     if (isAlone && wasAlone) return ok(undefined);
     wasAlone = isAlone;
-    await sleep(pauseMs);
+    await sleep(probeIntervalMs);
   }
 }
 
 /** Sends the ticket to every caller. The server may fail to listen, as on the IPv6 address of a host without IPv6. */
-async function showTicket(address: string, ticket: string): Promise<Server> {
+async function serveTicket(address: string, ticket: string): Promise<Server> {
   const server = createServer((socket) => {
     socket.on('error', () => {}).end(ticket, () => socket.destroy());
   });
@@ -71,8 +71,8 @@ async function showTicket(address: string, ticket: string): Promise<Server> {
   return server;
 }
 
-/** The peer's ticket, or undefined if it is absent. Any other listener, such as an agent, counts as `running`. */
-async function ticketAt(
+/** The peer's ticket, or undefined if it is absent. Any other listener, such as an agent, counts as `runningPeerTicket`. */
+async function fetchTicket(
   peer: string,
   signal: AbortSignal | undefined,
 ): Promise<string | undefined> {
@@ -88,13 +88,13 @@ function probe(
   const socket = connect({
     ...endpointOf(peer),
     lookup: socketLookup,
-    timeout: probeMs,
+    timeout: probeTimeoutMs,
     ...(signal && { signal }),
   });
   let found: string | undefined;
   let wasReset = false;
   socket.on('connect', () => {
-    found = running;
+    found = runningPeerTicket;
   });
   socket.setEncoding('utf8').once('data', (text: string) => {
     if (text.startsWith(ticketPrefix)) found = text;
@@ -103,7 +103,7 @@ function probe(
   socket.on('timeout', () => socket.destroy());
   socket.on('error', ({ code }: NodeJS.ErrnoException) => {
     wasReset = code === 'ECONNRESET';
-    if (wasReset) found ??= running;
+    if (wasReset) found ??= runningPeerTicket;
   });
   return new Promise((resolve) => socket.on('close', () => resolve({ found, wasReset })));
 }

@@ -3,22 +3,22 @@ import type { Result } from '@hedgerow/core';
 import { alreadyOpen, lockDirectory } from '../store/index.ts';
 
 /** The paths in which this process is starting a replica. They may not exist yet. */
-const starting = new Set<string>();
+const startingDirs = new Set<string>();
 
 /** Runs `start` with the directory locked, unless a replica runs or starts in it. Code: `storage-busy`. */
-export async function asSoleStart<T>(
+export async function withStartLock<T>(
   stateDir: string,
   start: () => Promise<Result<T>>,
 ): Promise<Result<T>> {
-  if (starting.has(stateDir)) return alreadyOpen(stateDir);
+  if (startingDirs.has(stateDir)) return alreadyOpen(stateDir);
   const unlock = lockDirectory(stateDir, 'start');
   // The start itself creates a missing directory, and explains an unusable one.
   if (!unlock.ok && unlock.error.code === 'storage-busy') return unlock;
-  starting.add(stateDir);
+  startingDirs.add(stateDir);
   try {
     return await start();
   } finally {
-    starting.delete(stateDir);
+    startingDirs.delete(stateDir);
     if (unlock.ok) unlock.value();
   }
 }

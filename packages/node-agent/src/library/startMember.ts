@@ -10,12 +10,12 @@ import { openState } from '../store/index.ts';
 import { detach } from '../support/bugs.ts';
 import { nextTurn } from '../support/turns.ts';
 import { createAgent } from './createAgent.ts';
-import { peerRemoved, removed } from './errors.ts';
+import { refusePeerRemoved, refuseRemoved } from './errors.ts';
 import type { Invitation, Membership } from './invitation.ts';
 import { termsFor } from './terms.ts';
 
 /** A replica whose agent has started. */
-export interface Running {
+export interface RunningMember {
   readonly agent: Agent;
   readonly membership: Membership;
 }
@@ -24,7 +24,7 @@ export interface Running {
 export async function startMember(
   options: AgentOptions,
   invitation?: Invitation,
-): Promise<Result<Running>> {
+): Promise<Result<RunningMember>> {
   await nextTurn();
   const membership = loadMembership(options, invitation);
   if (!membership.ok) return membership;
@@ -37,9 +37,9 @@ export async function startMember(
 }
 
 function warnOfFailure(options: AgentOptions, { stack = '' }: Error): void {
-  const { opener, noun } = termsFor(options);
+  const { openFunction, noun } = termsFor(options);
   process.emitWarning(
-    `${opener}: this ${noun} stopped after an internal failure. Call close(), and open it again. Please report this.`,
+    `${openFunction}: this ${noun} stopped after an internal failure. Call close(), and open it again. Please report this.`,
     { code: 'HEDGEROW_FAILED', detail: stack },
   );
 }
@@ -53,10 +53,11 @@ function loadMembership(
   const state = openState(stateDir);
   if (!state.ok) return state;
   const { genesis, network } = state.value.store.identity;
-  const end = readMemberEnd(state.value);
+  const departure = readMemberEnd(state.value);
   state.value.store.close();
-  if (!end.ok) return end;
-  if (end.value !== undefined) return isForRanges(options) ? peerRemoved() : removed();
+  if (!departure.ok) return departure;
+  if (departure.value !== undefined)
+    return isForRanges(options) ? refusePeerRemoved() : refuseRemoved();
   if (invitation !== undefined && invitation.network !== network)
     return refuse(
       'cannot-join',

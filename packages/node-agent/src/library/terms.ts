@@ -4,10 +4,10 @@ import type { AgentOptions } from '../contract/agent.ts';
 
 /** The function that opened the member, and its word for a member. */
 export function termsFor(options: AgentOptions): {
-  readonly opener: string;
+  readonly openFunction: string;
   readonly noun: string;
 } {
   return isForRanges(options)
-    ? { opener: 'openRanges', noun: 'peer' }
-    : { opener: 'openIpam', noun: 'replica' };
+    ? { openFunction: 'openRanges', noun: 'peer' }
+    : { openFunction: 'openIpam', noun: 'replica' };
 }

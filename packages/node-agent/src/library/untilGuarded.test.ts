@@ -1,6 +1,6 @@
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { nextTurn } from '../support/turns.ts';
-import { untilGuarded } from './untilGuarded.ts';
+import { waitForGuardians } from './untilGuarded.ts';
 
 /** An agent that reports these members, all as voters. By default each is connected, and has the guardians a, b and c. */
 function agentWith(members: Record<string, object>) {
@@ -15,13 +15,13 @@ function agentWith(members: Record<string, object>) {
         guardians,
         ...differences,
       })),
-  } as unknown as Parameters<typeof untilGuarded>[0];
+  } as unknown as Parameters<typeof waitForGuardians>[0];
 }
 
 /** True if the call has not returned by the next turn of the event loop. */
 async function waitsFor(members: Record<string, object>): Promise<boolean> {
   const caller = new AbortController();
-  const call = untilGuarded(agentWith(members), caller.signal).then(() => false);
+  const call = waitForGuardians(agentWith(members), caller.signal).then(() => false);
   const isWaiting = await Promise.race([call, nextTurn().then(() => true)]);
   caller.abort();
   await call;
@@ -55,5 +55,5 @@ it('untilGuarded stops waiting after 15 s', async () => {
   const clock = vi.spyOn(performance, 'now').mockReturnValueOnce(0).mockReturnValue(15_000);
   onTestFinished(() => clock.mockRestore());
   const agent = agentWith({ a: {}, b: unguarded, c: {} });
-  await expect(untilGuarded(agent, undefined)).resolves.toBeUndefined();
+  await expect(waitForGuardians(agent, undefined)).resolves.toBeUndefined();
 });

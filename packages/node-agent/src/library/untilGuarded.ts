@@ -6,20 +6,24 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { minGuardedMembers } from '@hedgerow/core/internal/recovery';
 import type { Agent } from '../contract/agent.ts';
 
-type Needs = Pick<Agent, 'members' | 'status'>;
+type AgentReports = Pick<Agent, 'members' | 'status'>;
 
 /** The longest wait, in milliseconds. Names need no guardians, so a replica that cannot get any still opens. */
 const guardiansTimeoutMs = 15_000;
-const pollMs = 25;
+const pollIntervalMs = 25;
 
-/** Returns once `isGuarded` holds, the signal aborts, or `guardiansTimeoutMs` have passed. */
-export async function untilGuarded(agent: Needs, signal: AbortSignal | undefined): Promise<void> {
+/** Returns once `hasGuardians` holds, the signal aborts, or `guardiansTimeoutMs` have passed. */
+export async function waitForGuardians(
+  agent: AgentReports,
+  signal: AbortSignal | undefined,
+): Promise<void> {
   const deadline = performance.now() + guardiansTimeoutMs;
-  while (!isGuarded(agent) && !signal?.aborted && performance.now() < deadline) await sleep(pollMs);
+  while (!hasGuardians(agent) && !signal?.aborted && performance.now() < deadline)
+    await sleep(pollIntervalMs);
 }
 
 /** True if this replica and all connected ones have guardians, or if the cluster is too small for that. */
-function isGuarded(agent: Needs): boolean {
+function hasGuardians(agent: AgentReports): boolean {
   const current = agent.members().filter(({ isGone }) => !isGone);
   const running =
     agent.status().sharedNames?.voters ?? current.filter(({ connected }) => connected);

@@ -11,18 +11,18 @@ export function watchChanges(
   { pools, signal = closing }: IpamScope,
 ): AsyncIterableIterator<IpamChange> {
   const queue = new Readable({ objectMode: true, read: () => undefined });
-  const ending = AbortSignal.any([closing, signal]);
+  const stopSignal = AbortSignal.any([closing, signal]);
   function enqueue(changes: readonly DurableEvent[]): void {
     for (const change of changes) if (pools?.includes(change.pool) ?? true) queue.push(change);
   }
   function end(): void {
     agent.off('durable', enqueue);
-    ending.removeEventListener('abort', end);
+    stopSignal.removeEventListener('abort', end);
     queue.push(null);
   }
   agent.on('durable', enqueue);
-  ending.addEventListener('abort', end);
+  stopSignal.addEventListener('abort', end);
   queue.once('close', end);
-  if (ending.aborted) end();
+  if (stopSignal.aborted) end();
   return queue[Symbol.asyncIterator]();
 }

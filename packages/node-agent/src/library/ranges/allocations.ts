@@ -28,9 +28,9 @@ export interface Source {
 }
 
 /** With an address appended, this names the note of an allocation. */
-const addressNote = 'range address ';
+const addressNotePrefix = 'range address ';
 /** With a pool's name appended, this names the note of the address that was allocated last. */
-const cursorNote = 'range cursor ';
+const cursorNotePrefix = 'range cursor ';
 
 const allocationShape = z.object({
   name: z.string(),
@@ -52,13 +52,13 @@ export class Allocations {
 
   /** Loads the allocations. Codes: `state-damaged`, `storage-...`. */
   static open(notes: Notes): Result<Allocations> {
-    const stored = notes.notes(addressNote);
+    const stored = notes.notes(addressNotePrefix);
     if (!stored.ok) return stored;
     const allocations = new Allocations(notes);
     try {
       for (const text of stored.value.values()) {
-        const read = allocationShape.parse(JSON.parse(text));
-        allocations.#remember({ ...read, gateway: read.gateway });
+        const parsed = allocationShape.parse(JSON.parse(text));
+        allocations.#remember({ ...parsed, gateway: parsed.gateway });
       }
     } catch {
       return refuse(
@@ -73,7 +73,7 @@ export class Allocations {
     return [...this.#byAddress.values()];
   }
 
-  /** Returns the name's address in each source, and allocates all that it lacks or none. Codes: `held`, `no-space`, `storage-...`. */
+  /** Returns the name's address in each source, and allocates all that it lacks or none. Codes: `existing`, `no-space`, `storage-...`. */
   allocate(name: string, sources: readonly Source[]): Result<readonly RangeAllocation[]> {
     const all: RangeAllocation[] = [];
     for (const source of sources) {
@@ -84,8 +84,8 @@ export class Allocations {
     const added = all.filter(({ address }) => !this.#byAddress.has(address));
     if (added.length === 0) return ok(all);
     const notes = added.flatMap((each) => [
-      [addressNote + each.address, JSON.stringify(each)],
-      [cursorNote + each.pool, each.address],
+      [addressNotePrefix + each.address, JSON.stringify(each)],
+      [cursorNotePrefix + each.pool, each.address],
     ]);
     const stored = this.#notes.putNotes(Object.fromEntries(notes));
     if (!stored.ok) return stored;
@@ -95,13 +95,13 @@ export class Allocations {
 
   /** Releases the name's addresses, and returns them. Codes: `storage-...`. */
   release(name: string): Result<readonly RangeAllocation[]> {
-    const held = this.list().filter((each) => each.name === name);
-    if (held.length === 0) return ok(held);
-    const notes = held.map(({ address }) => [addressNote + address, undefined]);
+    const existing = this.list().filter((each) => each.name === name);
+    if (existing.length === 0) return ok(existing);
+    const notes = existing.map(({ address }) => [addressNotePrefix + address, undefined]);
     const stored = this.#notes.putNotes(Object.fromEntries(notes));
     if (!stored.ok) return stored;
-    for (const { address } of held) this.#byAddress.delete(address);
-    return ok(held);
+    for (const { address } of existing) this.#byAddress.delete(address);
+    return ok(existing);
   }
 
   /** Freezes the allocation, because callers get the same object. */
@@ -111,18 +111,19 @@ export class Allocations {
 
   #choose(name: string, source: Source): Result<RangeAllocation> {
     const { pool, ranges } = source;
-    const held = this.list().find((each) => each.name === name && each.pool === pool.name);
-    if (held !== undefined) {
-      if (ranges.map(formatPrefix).includes(held.range)) return ok(held);
+    const existing = this.list().find((each) => each.name === name && each.pool === pool.name);
+    if (existing !== undefined) {
+      if (ranges.map(formatPrefix).includes(existing.range)) return ok(existing);
       return refuse(
         'held',
-        `"${name}" has ${held.address}, which is outside \`ranges\`. Call release() first.`,
+        `"${name}" has ${existing.address}, which is outside \`ranges\`. Call release() first.`,
       );
     }
-    const cursor = this.#notes.note(cursorNote + pool.name);
+    const cursor = this.#notes.note(cursorNotePrefix + pool.name);
     if (!cursor.ok) return cursor;
     for (const address of roundRobin(source, cursor.value))
-      if (!this.#byAddress.has(formatAddress(address))) return ok(describe(name, pool, address));
+      if (!this.#byAddress.has(formatAddress(address)))
+        return ok(toAllocation(name, pool, address));
     return refuse(
       'no-space',
       `This peer has no free address in its ranges of pool ${pool.name}. Call requestRange() for another range.`,
@@ -132,20 +133,22 @@ export class Allocations {
 
 /** Yields the addresses after the cursor, and then all from the start, so that a released address is not reused at once. */
 function* roundRobin({ pool, ranges }: Source, cursorText = ''): Iterable<Address> {
-  const book = bookPool(pool);
+  const parsedPool = bookPool(pool);
   const sorted = ranges.toSorted(compareAddress);
   const cursor = parseAddress(cursorText);
   if (cursor.ok) {
-    const isAhead = (address: Address): boolean => compareAddress(address, cursor.value) > 0;
-    for (const range of sorted.filter((each) => isAhead(each) || contains(each, cursor.value)))
-      yield* [...candidates(book, range)].filter(isAhead);
+    const isAfterCursor = (address: Address): boolean => compareAddress(address, cursor.value) > 0;
+    for (const range of sorted.filter(
+      (each) => isAfterCursor(each) || contains(each, cursor.value),
+    ))
+      yield* [...candidates(parsedPool, range)].filter(isAfterCursor);
   }
-  for (const range of sorted) yield* candidates(book, range);
+  for (const range of sorted) yield* candidates(parsedPool, range);
 }
 
-function describe(name: string, pool: Pool, address: Address): RangeAllocation {
-  const book = bookPool(pool);
-  const { address: cidr, gateway } = ipEntry(book, address);
-  const range = formatPrefix(blockOf(book, address));
+function toAllocation(name: string, pool: Pool, address: Address): RangeAllocation {
+  const parsedPool = bookPool(pool);
+  const { address: cidr, gateway } = ipEntry(parsedPool, address);
+  const range = formatPrefix(blockOf(parsedPool, address));
   return { name, address: formatAddress(address), cidr, gateway, pool: pool.name, range };
 }

@@ -3,10 +3,10 @@ import { ok, type Result, refuse } from '@hedgerow/core';
 import type { Agent } from '../../contract/agent.ts';
 import type { RangeRemoval } from '../../contract/ranges.ts';
 import { nameOrId } from '../../support/text.ts';
-import { aborted, withKeyAdvice } from '../errors.ts';
+import { refuseAborted, withKeyAdvice } from '../errors.ts';
 import { createForgetter } from '../forgetLost.ts';
 import { becomeOperator } from '../invitation.ts';
-import { findLost, untilRemoved } from '../removeReplica.ts';
+import { findLost, waitUntilRemoved } from '../removeReplica.ts';
 import { checkMember, checkOpen, type Peer } from './peer.ts';
 
 /** Implements `Ranges.remove`. */
@@ -16,17 +16,19 @@ export async function removePeers(
   { force = false, signal }: RangeRemoval,
 ): Promise<Result<void>> {
   const { agent, membership } = peer;
-  if (signal?.aborted) return aborted();
+  if (signal?.aborted) return refuseAborted();
   const members = findPeers(agent, names);
   if (!members.ok) return members;
   const operator = becomeOperator(agent, membership);
   if (!operator.ok) return operator;
   const forget = createForgetter(peer, { now: true });
-  const outcome = await untilRemoved(names.join(', '), signal, async () => {
-    const able = await checkRemovable(agent, members.value, force);
-    if (!able.ok || able.value !== undefined) return able;
+  const outcome = await waitUntilRemoved(names.join(', '), signal, async () => {
+    const precheck = await checkRemovable(agent, members.value, force);
+    if (!precheck.ok || precheck.value !== undefined) return precheck;
     const waiting = forget(members.value);
-    return waiting.ok && waiting.value === undefined ? endPins(agent, members.value) : waiting;
+    return waiting.ok && waiting.value === undefined
+      ? freePinnedRanges(agent, members.value)
+      : waiting;
   });
   return withKeyAdvice(outcome);
 }
@@ -67,18 +69,18 @@ async function checkRemovable(
   }
   const plan = agent.planRemoval({ lost: members });
   if (!plan.ok) return plan;
-  const forced = plan.value.steps.find(
+  const forcedStep = plan.value.steps.find(
     (step) => step.action === 'force-forget' && step.members.some((id) => members.includes(id)),
   );
-  if (force || forced === undefined) return ok(undefined);
+  if (force || forcedStep === undefined) return ok(undefined);
   return refuse(
     'not-ready',
-    `The removal has no quorum without ${forced.names.join(', ')}. Reconnect those that still exist, and repeat the call. Only if all are destroyed, pass them to remove() with \`force\`.`,
+    `The removal has no quorum without ${forcedStep.names.join(', ')}. Reconnect those that still exist, and repeat the call. Only if all are destroyed, pass them to remove() with \`force\`.`,
   );
 }
 
 /** Frees the ranges of departed members that still pin them, as after an interrupted removal. Returns what it waits for. */
-function endPins(agent: Agent, members: readonly string[]): Result<string | undefined> {
+function freePinnedRanges(agent: Agent, members: readonly string[]): Result<string | undefined> {
   for (const member of members) {
     const report = agent.aboutForget(member);
     if (!report.ok) return report;
@@ -96,26 +98,26 @@ export async function leaveCluster(
   signal: AbortSignal | undefined,
 ): Promise<Result<void>> {
   const { agent } = peer;
-  if (signal?.aborted) return aborted();
+  if (signal?.aborted) return refuseAborted();
   if (agent.leaving().state === 'no') {
-    const able = await checkOthers(agent);
-    if (!able.ok) return able;
-    const unused = checkUnused();
-    if (!unused.ok) return unused;
-    const begun = beginLeave(peer);
-    if (!begun.ok) return begun;
+    const precheck = await checkOthersRunning(agent);
+    if (!precheck.ok) return precheck;
+    const unusedCheck = checkUnused();
+    if (!unusedCheck.ok) return unusedCheck;
+    const leaveResult = beginLeave(peer);
+    if (!leaveResult.ok) return leaveResult;
   }
-  return untilRemoved('this peer', signal, async () => {
+  return waitUntilRemoved('this peer', signal, async () => {
     const { state, waiting, message = '' } = agent.leaving();
     if (state === 'left') return ok(undefined);
     if (state === 'quarantined') return refuse('quarantined', message);
-    const open = checkOpen(peer);
-    return open.ok ? ok(waiting[0]?.message ?? 'it is leaving.') : open;
+    const openCheck = checkOpen(peer);
+    return openCheck.ok ? ok(waiting[0]?.message ?? 'it is leaving.') : openCheck;
   });
 }
 
 /** A leave cannot be undone, and the peers that stay might have no quorum afterwards if one of them is down. */
-async function checkOthers(agent: Agent): Promise<Result<void>> {
+async function checkOthersRunning(agent: Agent): Promise<Result<void>> {
   const started = agent.members().filter(({ isGone, name }) => !isGone && name !== '');
   if (started.length < 2)
     return refuse(

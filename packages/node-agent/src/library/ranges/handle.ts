@@ -26,7 +26,7 @@ const removalKinds = { ...signalKind, force: 'true or false?' } as const;
 export function rangesHandle(peer: Peer, allocations: Allocations): Ranges {
   const { agent, membership } = peer;
 
-  function described(blocks: Result<readonly Piece[]>): Result<readonly AddressRange[]> {
+  function describeAll(blocks: Result<readonly Piece[]>): Result<readonly AddressRange[]> {
     return blocks.ok ? ok(blocks.value.map((block) => describeRange(peer, block))) : blocks;
   }
 
@@ -39,9 +39,11 @@ export function rangesHandle(peer: Peer, allocations: Allocations): Ranges {
   return {
     id: agent.member,
     agent,
-    own: (options = {}) => call(peer, options, {}, () => described(usableRanges(peer))),
+    own: (options = {}) => call(peer, options, {}, () => describeAll(usableRanges(peer))),
     requestRange: (options = {}) =>
-      callAndWait(peer, options, requestKinds, () => requestRanges(peer, options).then(described)),
+      callAndWait(peer, options, requestKinds, () =>
+        requestRanges(peer, options).then(describeAll),
+      ),
     returnRange: async (cidr, options = {}) =>
       call(peer, options, {}, () => returnRange(peer, allocations, cidr)),
     list: (options = {}) => call(peer, options, {}, () => ok(listRanges(peer))),
@@ -78,8 +80,8 @@ function call<Options extends object, T>(
   kinds: OptionKinds<Options>,
   method: () => Result<T>,
 ): IpamResult<T> {
-  const open = checkOpen(peer);
-  if (!open.ok) return withPublicCode(open);
+  const openCheck = checkOpen(peer);
+  if (!openCheck.ok) return withPublicCode(openCheck);
   const checked = checkStrictOptions(options, kinds);
   return withPublicCode(checked.ok ? method() : checked);
 }
@@ -102,8 +104,8 @@ function allocate(
   name: string,
   scope: RangeScope,
 ): Result<readonly RangeAllocation[]> {
-  const named = checkName(name);
-  if (!named.ok) return named;
+  const nameCheck = checkName(name);
+  if (!nameCheck.ok) return nameCheck;
   const pools = selectPools(peer, scope.pools);
   if (!pools.ok) return pools;
   const usable = usableRanges(peer);
@@ -122,8 +124,8 @@ function allocate(
 }
 
 function release(allocations: Allocations, name: string): Result<readonly RangeAllocation[]> {
-  const named = checkName(name);
-  return named.ok ? allocations.release(name) : named;
+  const nameCheck = checkName(name);
+  return nameCheck.ok ? allocations.release(name) : nameCheck;
 }
 
 function returnRange({ ranges }: Peer, allocations: Allocations, cidr: string): Result<void> {
@@ -131,20 +133,23 @@ function returnRange({ ranges }: Peer, allocations: Allocations, cidr: string): 
   if (!checked.ok) return checked;
   const found = findRanges(ranges.stored, [cidr]);
   if (!found.ok) return found;
-  const unused = checkUnused(
+  const unusedCheck = checkUnused(
     allocations.list().filter(({ range }) => range === found.value[0]?.prefix),
   );
-  return unused.ok ? ranges.drop(found.value) : unused;
+  return unusedCheck.ok ? ranges.drop(found.value) : unusedCheck;
 }
 
-function findRanges(own: readonly Piece[], cidrs: readonly string[]): Result<readonly Piece[]> {
+function findRanges(
+  ownRanges: readonly Piece[],
+  cidrs: readonly string[],
+): Result<readonly Piece[]> {
   if (cidrs.length === 0)
     return refuse('bad-option', '`ranges` must name at least one range. Omit it to use all.');
   const found: Piece[] = [];
   for (const cidr of cidrs) {
     const parsed = parsePrefix(cidr);
     if (!parsed.ok) return refuse('bad-request', parsed.error.message);
-    const range = own.find(({ prefix }) => prefix === formatPrefix(parsed.value));
+    const range = ownRanges.find(({ prefix }) => prefix === formatPrefix(parsed.value));
     if (range === undefined)
       return refuse('outside', `${cidr} is not a range of this peer. own() lists its ranges.`);
     found.push(range);

@@ -6,16 +6,16 @@ import type { IpamResult } from '../../contract/ipam.ts';
 import type { Ranges, RangesOptions } from '../../contract/ranges.ts';
 import { withPublicCode } from '../errors.ts';
 import { openMember } from '../openMember.ts';
-import { settingsOf } from '../options.ts';
-import { untilGuarded } from '../untilGuarded.ts';
+import { parseSettings } from '../options.ts';
+import { waitForGuardians } from '../untilGuarded.ts';
 import { Allocations } from './allocations.ts';
 import { rangesHandle } from './handle.ts';
-import { type Peer, untilUsable } from './peer.ts';
+import { type Peer, waitUntilUsable } from './peer.ts';
 import { parseRangePools, warnOfOtherPools } from './pools.ts';
 import { requestRanges } from './request.ts';
 
 /** The opening waits this many milliseconds for the peer's ranges. */
-const openingMs = 60_000;
+const openTimeoutMs = 60_000;
 
 /**
  * Starts a peer inside this program, and returns once it may use its ranges. If `stateDir` is empty, the peer joins or founds a cluster
@@ -27,7 +27,7 @@ export async function openRanges(options: RangesOptions): Promise<IpamResult<Ran
 }
 
 async function open(options: RangesOptions): Promise<Result<Ranges>> {
-  const settings = settingsOf(options, parseRangePools, { nodeAddresses: 'a list of texts?' });
+  const settings = parseSettings(options, parseRangePools, { nodeAddresses: 'a list of texts?' });
   if (!settings.ok) return settings;
   const running = await openMember(
     { ...settings.value, agent: peerOptions(settings.value.agent) },
@@ -53,13 +53,13 @@ function peerOptions(options: AgentOptions): AgentOptions {
 
 async function prepare(peer: Peer, signal: AbortSignal | undefined): Promise<Result<Allocations>> {
   const { agent, ranges } = peer;
-  const wait = { waitMs: openingMs, signal };
+  const wait = { waitMs: openTimeoutMs, signal };
   if (ranges.isNew) {
     const requested = await requestRanges(peer, wait);
     if (!requested.ok) return requested;
-    await untilGuarded(agent, signal);
+    await waitForGuardians(agent, signal);
   } else if (ranges.stored.length > 0) {
-    const usable = await untilUsable(peer, ranges.stored, wait);
+    const usable = await waitUntilUsable(peer, ranges.stored, wait);
     if (!usable.ok) return usable;
   }
   return Allocations.open(ranges.node.state.store);

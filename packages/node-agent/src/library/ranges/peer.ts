@@ -4,21 +4,21 @@ import { ok, type Result, refuse } from '@hedgerow/core';
 import type { Piece } from '@hedgerow/core/internal/offline';
 import type { OwnRanges } from '../../agent/runtime/ownRanges.ts';
 import { nameOrId } from '../../support/text.ts';
-import { aborted, peerRemoved } from '../errors.ts';
-import type { Running } from '../startMember.ts';
+import { refuseAborted, refusePeerRemoved } from '../errors.ts';
+import type { RunningMember } from '../startMember.ts';
 
 /** What the methods of `Ranges` share. */
-export interface Peer extends Running {
+export interface Peer extends RunningMember {
   readonly ranges: OwnRanges;
 }
 
 /** The limits of a wait for other peers. */
-export interface Wait {
+export interface WaitOptions {
   readonly waitMs: number;
   readonly signal?: AbortSignal | undefined;
 }
 
-const pollMs = 25;
+const pollIntervalMs = 25;
 
 /** Code: `stopped`. */
 export function checkOpen({ ranges }: Peer): Result<void> {
@@ -31,57 +31,57 @@ export function checkOpen({ ranges }: Peer): Result<void> {
 
 /** Refuses a peer that waiting would not help. Codes: `stopped`, `left`, `quarantined`. */
 export function checkMember(peer: Peer): Result<void> {
-  const open = checkOpen(peer);
-  if (!open.ok) return open;
+  const openCheck = checkOpen(peer);
+  if (!openCheck.ok) return openCheck;
   const { agent, ranges } = peer;
   const { quarantined } = ranges.node.shell.state;
   const alarms = quarantined ? agent.status().alarms : [];
   const isRemoved = alarms.some(({ code }) => code === 'forgotten' || code === 'revoked');
-  if (isRemoved || agent.leaving().state !== 'no') return peerRemoved();
+  if (isRemoved || agent.leaving().state !== 'no') return refusePeerRemoved();
   if (quarantined) return refuse('quarantined', alarms.map(({ message }) => message).join(' '));
   return ok(undefined);
 }
 
 /** Returns the stored ranges if the program may use them all. Codes: `not-ready`, and those of `checkMember`. */
 export function usableRanges(peer: Peer): Result<readonly Piece[]> {
-  const member = checkMember(peer);
-  if (!member.ok) return member;
+  const memberCheck = checkMember(peer);
+  if (!memberCheck.ok) return memberCheck;
   const { ranges } = peer;
-  return ranges.areUsable(ranges.stored) ? ok(ranges.stored) : notReady(peer);
+  return ranges.areUsable(ranges.stored) ? ok(ranges.stored) : refuseNotReady(peer);
 }
 
-/** Waits until the program may use these blocks. Codes: those of `until`. */
-export function untilUsable(
+/** Waits until the program may use these blocks. Codes: those of `pollUntil`. */
+export function waitUntilUsable(
   peer: Peer,
   blocks: readonly Piece[],
-  wait: Wait,
+  wait: WaitOptions,
 ): Promise<Result<void>> {
-  return until(peer, wait, () => (peer.ranges.areUsable(blocks) ? ok(undefined) : undefined));
+  return pollUntil(peer, wait, () => (peer.ranges.areUsable(blocks) ? ok(undefined) : undefined));
 }
 
 /** Calls `attempt` until it has an outcome. Codes: its own, `aborted`, `not-ready`, and those of `checkMember`. */
-export async function until<T>(
+export async function pollUntil<T>(
   peer: Peer,
-  { waitMs, signal }: Wait,
+  { waitMs, signal }: WaitOptions,
   attempt: () => Result<T> | Promise<Result<T>> | undefined,
 ): Promise<Result<T>> {
   const deadline = performance.now() + waitMs;
   for (;;) {
-    const member = checkMember(peer);
-    if (!member.ok) return member;
-    if (signal?.aborted) return aborted();
+    const memberCheck = checkMember(peer);
+    if (!memberCheck.ok) return memberCheck;
+    if (signal?.aborted) return refuseAborted();
     const outcome = attempt();
     if (outcome !== undefined) return outcome;
-    if (performance.now() >= deadline) return notReady(peer);
-    await sleep(pollMs);
+    if (performance.now() >= deadline) return refuseNotReady(peer);
+    await sleep(pollIntervalMs);
   }
 }
 
-function notReady({ agent }: Peer): Result<never> {
+function refuseNotReady({ agent }: Peer): Result<never> {
   const { alarms, waiting, peers } = agent.status();
-  const [local] = [...alarms, ...waiting.filter(({ cause }) => cause === 'copied')];
-  if (local !== undefined)
-    return refuse(local.code === 'storage' ? 'storage' : 'not-ready', local.message);
+  const [localProblem] = [...alarms, ...waiting.filter(({ cause }) => cause === 'copied')];
+  if (localProblem !== undefined)
+    return refuse(localProblem.code === 'storage' ? 'storage' : 'not-ready', localProblem.message);
   const missing = peers.filter(({ connected, apart, gone }) => !connected && !apart && !gone);
   if (missing.length > 0)
     return refuse(

@@ -10,7 +10,7 @@ import { withPublicCode } from '../errors.ts';
 import type { Peer } from './peer.ts';
 
 /** The properties that only the plugin, the daemon or `openIpam` would honour. */
-const unsupported: ReadonlySet<string> = new Set([
+const unsupportedKeys: ReadonlySet<string> = new Set([
   'cooldown',
   'durable',
   'high-free',
@@ -27,9 +27,9 @@ function keysOf(spec: string): readonly string[] {
 /** Parses definitions, with `subnet=block` as their default. Code: `bad-pool`. */
 export function parseRangePools(specs: readonly string[]): Result<readonly Pool[]> {
   // Parse them unchanged first, so that an error quotes what the caller wrote.
-  const written = parseNewPools(specs);
-  if (!written.ok) return withPublicCode(written, 'bad-pool');
-  const key = specs.flatMap(keysOf).find((each) => unsupported.has(each));
+  const asWritten = parseNewPools(specs);
+  if (!asWritten.ok) return withPublicCode(asWritten, 'bad-pool');
+  const key = specs.flatMap(keysOf).find((each) => unsupportedKeys.has(each));
   if (key !== undefined)
     return refuse('bad-pool', `The pool property "${key}" has no effect on ranges. Remove it.`);
   const asSubnets = specs.map((spec) =>

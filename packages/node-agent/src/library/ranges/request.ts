@@ -10,7 +10,7 @@ import { internalState } from '@hedgerow/core/internal/state';
 import { servesZone } from '@hedgerow/core/internal/zones';
 import type { Pool } from '@hedgerow/core/pool';
 import type { RangeRequest } from '../../contract/ranges.ts';
-import { type Peer, until, untilUsable } from './peer.ts';
+import { type Peer, pollUntil, waitUntilUsable } from './peer.ts';
 import { selectPools } from './pools.ts';
 
 const defaultWaitMs = 30_000;
@@ -24,24 +24,26 @@ export async function requestRanges(
     return refuse('bad-option', `\`waitMs\` is ${waitMs}, but must be 0 or more.`);
   const { ranges } = peer;
   const { shell } = ranges.node;
-  const beganMs = performance.now();
+  const startedAtMs = performance.now();
 
   async function add(blocks: readonly Piece[]): Promise<Result<readonly Piece[]>> {
-    const wait = { waitMs: beganMs + waitMs - performance.now(), signal };
-    const added = await ranges.add(blocks, () => untilUsable(peer, blocks, wait));
+    const wait = { waitMs: startedAtMs + waitMs - performance.now(), signal };
+    const added = await ranges.add(blocks, () => waitUntilUsable(peer, blocks, wait));
     return added.ok ? ok(blocks) : added;
   }
 
-  return until(peer, { waitMs, signal }, () => {
+  return pollUntil(peer, { waitMs, signal }, () => {
     const pools = servedPools(peer, names);
     if (!pools.ok) return pools;
     if (ranges.chosen.length + pools.value.length > maxPins)
       return refuse('limit', `A peer has at most ${maxPins} ranges. Call returnRange() first.`);
     const blocks = pools.value.flatMap((pool) => eligibleBlock(shell.state, pool) ?? []);
-    const lacking = pools.value.filter(({ name }) => !blocks.some(({ pool }) => pool === name));
-    if (lacking.length === 0) return add(blocks);
-    for (const pool of lacking) {
-      if (isFull(peer, pool, beganMs)) return noSpace(pool);
+    const poolsWithoutBlock = pools.value.filter(
+      ({ name }) => !blocks.some(({ pool }) => pool === name),
+    );
+    if (poolsWithoutBlock.length === 0) return add(blocks);
+    for (const pool of poolsWithoutBlock) {
+      if (isFull(peer, pool, startedAtMs)) return refuseNoSpace(pool);
       const excluded = ineligibleBlocks(shell.state, pool);
       shell.dispatch({ type: 'wanted', pool: pool.name, excluded });
     }
@@ -74,7 +76,7 @@ function isFull({ ranges }: Peer, { name }: Pool, sinceMs: number): boolean {
   });
 }
 
-function noSpace({ name, prefix, blockLength }: Pool): Result<never> {
+function refuseNoSpace({ name, prefix, blockLength }: Pool): Result<never> {
   return refuse(
     'no-space',
     `Pool ${name} (${prefix}) has no free /${blockLength}. Call returnRange() on a peer that can spare one.`,

@@ -8,26 +8,26 @@ import { checkUnused } from '../../store/index.ts';
 import type { PollService } from '../../transport/types.ts';
 import { withKeyAdvice } from '../errors.ts';
 import { createInvitation } from '../invitation.ts';
-import { aloneAdvice, forceAdvice, needsAlone } from '../quorumAdvice.ts';
-import type { Running } from '../startMember.ts';
+import { forceAdvice, movedVolumeAdvice, needsAloneOption } from '../quorumAdvice.ts';
+import type { RunningMember } from '../startMember.ts';
 import { type Answer, type ClusterAnswer, questionShape } from './messages.ts';
-import type { Self } from './self.ts';
+import type { LocalReplica } from './self.ts';
 
 /** Each invitation is a row in the database, so a replica reuses one for this many milliseconds. */
-const reuseMs = 60_000;
+const invitationReuseMs = 60_000;
 
 /** Creates the service that answers for this replica, before and after its agent starts. */
-export function pollService(self: Self): PollService {
+export function pollService(self: LocalReplica): PollService {
   const { start, entries, notes, keys, options } = self;
   const invite = createInviter(self);
   function answer(question: unknown): Answer {
     const { member, entry = '', wantsInvitation } = questionShape.parse(question);
     const { running } = self;
-    const own = { start, volume: self.member, entries };
-    if (running === undefined) return { ...own, isEmpty: isEmpty(options.stateDir) };
+    const ownFields = { start, volume: self.member, entries };
+    if (running === undefined) return { ...ownFields, isEmpty: isEmpty(options.stateDir) };
     const { agent } = running;
-    if (hasEnded(agent)) return { ...own, isEmpty: false };
-    if (entries.includes(entry)) noteHolders(self, agent, [member]);
+    if (isLeavingOrRemoved(agent)) return { ...ownFields, isEmpty: false };
+    if (entries.includes(entry)) recordHolders(self, agent, [member]);
     const cluster = {
       network: agent.network,
       member: agent.member,
@@ -36,25 +36,29 @@ export function pollService(self: Self): PollService {
       isAskerGone: hasDeparted(agent, member),
       ...(wantsInvitation && invite(running)),
     };
-    return { ...own, isEmpty: false, cluster };
+    return { ...ownFields, isEmpty: false, cluster };
   }
   return { keys, answer };
 }
 
 /** Remembers that these members have held an entry, and drops those that have been removed. */
-export function noteHolders({ notes }: Self, agent: Agent, members: readonly string[]): void {
+export function recordHolders(
+  { notes }: LocalReplica,
+  agent: Agent,
+  members: readonly string[],
+): void {
   const all = new Set([...notes.value.holders, ...members]);
   // After a failed write, the other replicas still remember them.
   notes.update({ holders: [...all].filter((member) => !hasDeparted(agent, member)) });
 }
 
 /** True if the agent is leaving, or has learned of its removal. */
-export function hasEnded(agent: Agent): boolean {
-  return agent.leaving().state !== 'no' || isExpelled(agent);
+export function isLeavingOrRemoved(agent: Agent): boolean {
+  return agent.leaving().state !== 'no' || isRemoved(agent);
 }
 
 /** True if the agent has learned that it was forgotten or revoked. */
-export function isExpelled(agent: Agent): boolean {
+export function isRemoved(agent: Agent): boolean {
   return agent.status().alarms.some(({ code }) => code === 'forgotten' || code === 'revoked');
 }
 
@@ -75,17 +79,17 @@ function hasQuorum(agent: Agent, options: AgentOptions): boolean {
 
 function createInviter({
   options,
-}: Self): (running: Running) => Pick<ClusterAnswer, 'invitation' | 'obstacle'> {
+}: LocalReplica): (running: RunningMember) => Pick<ClusterAnswer, 'invitation' | 'obstacle'> {
   let last: Result<string> | undefined;
-  let madeMs = 0;
+  let createdAtMs = 0;
   return ({ agent, membership }) => {
     if (!hasQuorum(agent, options)) {
-      const advice = needsAlone(agent) ? aloneAdvice : forceAdvice;
+      const advice = needsAloneOption(agent) ? movedVolumeAdvice : forceAdvice;
       return { obstacle: `The cluster has no quorum. ${advice}` };
     }
-    if (!last?.ok || performance.now() - madeMs > reuseMs) {
-      last = withKeyAdvice(createInvitation(agent, membership, { ttlMs: 5 * reuseMs }));
-      madeMs = performance.now();
+    if (!last?.ok || performance.now() - createdAtMs > invitationReuseMs) {
+      last = withKeyAdvice(createInvitation(agent, membership, { ttlMs: 5 * invitationReuseMs }));
+      createdAtMs = performance.now();
     }
     return last.ok ? { invitation: last.value } : { obstacle: last.error.message };
   };

@@ -2,7 +2,7 @@
 import { ok, type Result, refuse } from '@hedgerow/core';
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { firstStep, isFoundingComplete, settledHolders } from './decide.ts';
+import { firstStep, isFoundingComplete, unanimousMembers } from './decide.ts';
 import type { Answer } from './messages.ts';
 
 const entries = ['a:1', 'b:1', 'c:1'];
@@ -104,6 +104,6 @@ it.each([
     );
   expect(firstStep(pollOf(undefined, {}), 'a:1').type).toBe('found');
   expect(firstStep(pollOf(undefined, change), 'a:1').type).toBe('wait');
-  expect(settledHolders(pollOf('old', {}), 'old')).toHaveLength(3);
-  expect(settledHolders(pollOf('old', change), 'old')).toBeUndefined();
+  expect(unanimousMembers(pollOf('old', {}), 'old')).toHaveLength(3);
+  expect(unanimousMembers(pollOf('old', change), 'old')).toBeUndefined();
 });

@@ -10,40 +10,43 @@ export type FirstStep =
   | { readonly type: 'wait'; readonly why: string };
 
 /** The entry at which the process with this id answered. */
-export function entryOf(poll: Poll, start: string): string | undefined {
-  return [...poll].find(([, answer]) => answer.ok && answer.value.start === start)?.[0];
+export function entryOfStart(poll: Poll, startId: string): string | undefined {
+  return [...poll].find(([, answer]) => answer.ok && answer.value.start === startId)?.[0];
 }
 
 /** The answers of running members. */
-export function clustersIn(poll: Poll): readonly ClusterAnswer[] {
+export function clusterAnswers(poll: Poll): readonly ClusterAnswer[] {
   return [...poll.values()].flatMap((answer) => (answer.ok && answer.value.cluster) || []);
 }
 
 /** Chooses between founding, joining and waiting, for the process with this id. */
-export function firstStep(poll: Poll, start: string): FirstStep {
+export function firstStep(poll: Poll, startId: string): FirstStep {
   const wait = (why: string): FirstStep => ({ type: 'wait', why });
-  if (entryOf(poll, start) === undefined)
-    return wait(`No entry of \`replicas\` leads to this replica. ${failuresIn(poll)}`.trim());
-  const clusters = clustersIn(poll);
+  if (entryOfStart(poll, startId) === undefined)
+    return wait(`No entry of \`replicas\` leads to this replica. ${describeFailures(poll)}`.trim());
+  const clusters = clusterAnswers(poll);
   if (new Set(clusters.map(({ network }) => network)).size > 1)
     return wait('The listed replicas belong to different clusters. Stop those of the wrong one.');
   for (const { invitation, isFounding } of clusters)
     if (invitation !== undefined) return { type: 'join', invitation, isFounding };
   if (clusters[0]?.obstacle) return wait(clusters[0].obstacle);
-  const answers = unanimous(poll);
+  const answers = unanimousAnswers(poll);
   if (!answers.ok) return wait(answers.error.message);
   if (!answers.value.every(({ isEmpty }) => isEmpty))
     return wait('A listed replica has belonged to a cluster, but no replica of it runs yet.');
   // Choose by key, not by entry: with stale DNS records, two replicas can both find themselves at the first entry.
   const founder = answers.value.reduce((a, b) => (a.volume < b.volume ? a : b));
-  if (founder.start !== start) return wait('Another replica is founding the cluster.');
+  if (founder.start !== startId) return wait('Another replica is founding the cluster.');
   return { type: 'found' };
 }
 
 /** The member at each entry, if all entries are held by members of this cluster that have the same list. */
-export function settledHolders(poll: Poll, network: string): readonly ClusterAnswer[] | undefined {
-  const own = clustersIn(poll).filter((each) => each.network === network);
-  return unanimous(poll).ok && own.length === poll.size ? own : undefined;
+export function unanimousMembers(
+  poll: Poll,
+  network: string,
+): readonly ClusterAnswer[] | undefined {
+  const sameCluster = clusterAnswers(poll).filter((each) => each.network === network);
+  return unanimousAnswers(poll).ok && sameCluster.length === poll.size ? sameCluster : undefined;
 }
 
 /** True once a new cluster has a member for every entry, and as many voters as it can have. */
@@ -55,13 +58,13 @@ export function isFoundingComplete(
 }
 
 /** The answers, if a different volume with the same list gave one at every entry. */
-function unanimous(poll: Poll): Result<readonly Answer[]> {
+function unanimousAnswers(poll: Poll): Result<readonly Answer[]> {
   const list = [...poll.keys()].join(', ');
   const answers: Answer[] = [];
   for (const [entry, answer] of poll) {
-    if (!answer.ok) return refuse('silent', failuresIn(poll));
-    const theirs = answer.value.entries.join(', ');
-    if (theirs !== list) return refuse('other-list', `${entry} has another list: ${theirs}.`);
+    if (!answer.ok) return refuse('silent', describeFailures(poll));
+    const theirList = answer.value.entries.join(', ');
+    if (theirList !== list) return refuse('other-list', `${entry} has another list: ${theirList}.`);
     if (answers.some(({ volume }) => volume === answer.value.volume))
       return refuse('alias', `${entry} leads to the same replica as another entry.`);
     answers.push(answer.value);
@@ -70,7 +73,7 @@ function unanimous(poll: Poll): Result<readonly Answer[]> {
 }
 
 /** One sentence for each entry that did not answer. */
-export function failuresIn(poll: Poll): string {
+export function describeFailures(poll: Poll): string {
   return [...poll]
     .flatMap(([entry, answer]) => (answer.ok ? [] : `${entry} ${answer.error.message}.`))
     .join(' ');

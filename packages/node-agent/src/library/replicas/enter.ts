@@ -8,37 +8,39 @@ import { listenForPolls } from '../../transport/replicaPoll.ts';
 import { joinInvited } from '../firstStart.ts';
 import { parseInvitation } from '../invitation.ts';
 import { pollService } from './answer.ts';
-import { clustersIn, firstStep } from './decide.ts';
+import { clusterAnswers, firstStep } from './decide.ts';
 import { addressOf } from './list.ts';
 import { pollReplicas } from './poll.ts';
-import { onOwnPort } from './ports.ts';
-import type { Self } from './self.ts';
-import { keepTrying } from './waiting.ts';
+import { startOnOwnPort } from './ports.ts';
+import type { LocalReplica } from './self.ts';
+import { retryUntilDone } from './waiting.ts';
 
 /** Waits until the state directory has a member. Returns the function that frees the port for the agent. */
 export async function enterCluster(
-  self: Self,
-  founding: InitOptions,
+  self: LocalReplica,
+  initOptions: InitOptions,
   signal: AbortSignal,
 ): Promise<Result<() => Promise<void>>> {
-  const key = prepareKey(founding.stateDir);
+  const key = prepareKey(initOptions.stateDir);
   if (!key.ok) return key;
   const reset = discardAttempt(self);
   if (!reset.ok) return reset;
   self.member = key.value.member;
-  const listening = await keepTrying(self, signal, async () => {
-    const bound = await onOwnPort(self, (listen) => listenForPolls(listen, pollService(self)));
+  const listening = await retryUntilDone(self, signal, async () => {
+    const bound = await startOnOwnPort(self, (listen) => listenForPolls(listen, pollService(self)));
     return !bound.ok && bound.error.code === 'not-listed' ? bound.error.message : bound;
   });
   if (!listening.ok) return listening;
-  const entered = await keepTrying(self, signal, () => attempt(self, founding, signal));
+  const entered = await retryUntilDone(self, signal, () =>
+    tryFoundOrJoin(self, initOptions, signal),
+  );
   if (entered.ok) return listening;
   await listening.value();
   return entered;
 }
 
 /** Drops what an interrupted attempt has left. Its authority key may not be that of the cluster that now exists. */
-function discardAttempt({ notes, options }: Self): Result<void> {
+function discardAttempt({ notes, options }: LocalReplica): Result<void> {
   const path = authorityKeyPath(options.stateDir);
   try {
     if (notes.value.isFounding) removeDurably(path);
@@ -48,9 +50,9 @@ function discardAttempt({ notes, options }: Self): Result<void> {
   return notes.update({ entry: undefined });
 }
 
-async function attempt(
-  self: Self,
-  founding: InitOptions,
+async function tryFoundOrJoin(
+  self: LocalReplica,
+  initOptions: InitOptions,
   signal: AbortSignal,
 ): Promise<Result<unknown> | string> {
   const { notes, entries, start, log } = self;
@@ -63,20 +65,20 @@ async function attempt(
   const saved = notes.update({
     isFounding: step.type === 'found' || step.isFounding,
     // The replicas that saw a former holder may lose their volumes before it is removed.
-    holders: [...new Set(clustersIn(poll).flatMap(({ holders }) => holders))],
+    holders: [...new Set(clusterAnswers(poll).flatMap(({ holders }) => holders))],
   });
   if (!saved.ok) return saved;
   if (step.type === 'found') {
-    if (founding.pools.length === 0)
+    if (initOptions.pools.length === 0)
       return refuse('bad-option', 'A new cluster needs `pools`, such as ["vpn=10.8.0.0/20"].');
     log.warn({ replicas: entries }, 'all listed replicas are empty: founding a new cluster');
-    return initCluster(founding);
+    return initCluster(initOptions);
   }
   const invitation = parseInvitation(step.invitation);
   if (!invitation.ok) return invitation;
   const peers = entries.filter((entry) => entry !== announcedEntry).map(addressOf);
   const joined = await joinInvited(
-    { stateDir: founding.stateDir, peers, signal },
+    { stateDir: initOptions.stateDir, peers, signal },
     invitation.value,
   );
   if (joined.ok) return ok(undefined);

@@ -6,49 +6,53 @@ import { reportBug } from '../../support/bugs.ts';
 import { createForgetter } from '../forgetLost.ts';
 import { becomeOperator } from '../invitation.ts';
 import { removeReplica } from '../removeReplica.ts';
-import type { Running } from '../startMember.ts';
-import { hasEnded, noteHolders } from './answer.ts';
-import { clustersIn, settledHolders } from './decide.ts';
+import type { RunningMember } from '../startMember.ts';
+import { isLeavingOrRemoved, recordHolders } from './answer.ts';
+import { clusterAnswers, unanimousMembers } from './decide.ts';
 import type { ClusterAnswer } from './messages.ts';
 import { pollReplicas } from './poll.ts';
-import type { Self } from './self.ts';
+import type { LocalReplica } from './self.ts';
 
 /** The pause between rounds, in milliseconds. A round polls only while the members differ from the list. */
-const roundMs = 2_000;
+const roundIntervalMs = 2_000;
 /** After this many milliseconds, a leave that has not finished no longer delays the next round. */
-const leaveMs = 30_000;
+const leaveTimeoutMs = 30_000;
 
 /** Starts following the list. Returns the agent, whose `stop` now ends that too. */
-export function followList(self: Self, running: Running): Agent {
+export function startReconciling(self: LocalReplica, running: RunningMember): Agent {
   const stopping = new AbortController();
-  const following = follow(self, running, stopping.signal);
+  const loop = reconcileLoop(self, running, stopping.signal);
   async function stop(): Promise<void> {
     stopping.abort();
-    await Promise.all([running.agent.stop(), following]);
+    await Promise.all([running.agent.stop(), loop]);
   }
   return { ...running.agent, stop, [Symbol.asyncDispose]: stop };
 }
 
-async function follow(self: Self, running: Running, signal: AbortSignal): Promise<void> {
+async function reconcileLoop(
+  self: LocalReplica,
+  running: RunningMember,
+  signal: AbortSignal,
+): Promise<void> {
   const { agent } = running;
   const remove = createRemover(running, signal);
   let holders: readonly ClusterAnswer[] | undefined;
   let lastReport = '';
   async function round(): Promise<void> {
-    if (holders && superseded(self, agent, holders).length === 0) return;
-    if (hasEnded(agent)) return;
-    const noted = self.notes.value.holders;
+    if (holders && supersededMembers(self, agent, holders).length === 0) return;
+    if (isLeavingOrRemoved(agent)) return;
+    const recordedHolders = self.notes.value.holders;
     const poll = await pollReplicas(self, signal);
     signal.throwIfAborted();
-    const own = clustersIn(poll).filter(({ network }) => network === agent.network);
-    noteHolders(
+    const sameCluster = clusterAnswers(poll).filter(({ network }) => network === agent.network);
+    recordHolders(
       self,
       agent,
-      own.map(({ member }) => member),
+      sameCluster.map(({ member }) => member),
     );
-    holders = settledHolders(poll, agent.network);
-    if (holders && knowsAll(agent, holders)) dropUnadmitted(self, agent, noted);
-    const members = holders ? dueHere(self, agent, holders) : [];
+    holders = unanimousMembers(poll, agent.network);
+    if (holders && knowsAllHolders(agent, holders)) dropUnadmitted(self, agent, recordedHolders);
+    const members = holders ? membersToRemove(self, agent, holders) : [];
     if (members.length === 0) return;
     const outcome = await remove(members);
     const report = outcome.ok
@@ -62,25 +66,35 @@ async function follow(self: Self, running: Running, signal: AbortSignal): Promis
     await round().catch((error: unknown) => {
       if (!signal.aborted) reportBug(error);
     });
-    await sleep(roundMs, undefined, { signal }).catch(() => {});
+    await sleep(roundIntervalMs, undefined, { signal }).catch(() => {});
   }
 }
 
 /** False for a replica that has just joined, until it has received the list of members. */
-function knowsAll(agent: Agent, holders: readonly ClusterAnswer[]): boolean {
+function knowsAllHolders(agent: Agent, holders: readonly ClusterAnswer[]): boolean {
   const members = agent.members().map(({ member }) => member);
   return holders.every(({ member }) => members.includes(member));
 }
 
-/** Drops those of the `noted` holders that never joined. One that joins later, with a longer list, must not count as superseded. */
-function dropUnadmitted({ notes }: Self, agent: Agent, noted: readonly string[]): void {
+/** Drops those of the `recordedHolders` holders that never joined. One that joins later, with a longer list, must not count as superseded. */
+function dropUnadmitted(
+  { notes }: LocalReplica,
+  agent: Agent,
+  recordedHolders: readonly string[],
+): void {
   const members = new Set(agent.members().map(({ member }) => member));
-  const holders = notes.value.holders.filter((each) => members.has(each) || !noted.includes(each));
+  const holders = notes.value.holders.filter(
+    (each) => members.has(each) || !recordedHolders.includes(each),
+  );
   notes.update({ holders });
 }
 
 /** The members that have held an entry, and hold none now. One that never started has no duties, and cannot be forgotten. */
-function superseded({ notes }: Self, agent: Agent, holders: readonly ClusterAnswer[]): string[] {
+function supersededMembers(
+  { notes }: LocalReplica,
+  agent: Agent,
+  holders: readonly ClusterAnswer[],
+): string[] {
   const former = new Set([notes.value, ...holders].flatMap((each) => each.holders));
   for (const { member } of holders) former.delete(member);
   return agent
@@ -93,9 +107,13 @@ function superseded({ notes }: Self, agent: Agent, holders: readonly ClusterAnsw
  * The members that this replica must remove. One listed replica removes all that it knows of. A replica that
  * the others never listed, as after an edit that was rolled back, removes itself.
  */
-function dueHere(self: Self, agent: Agent, holders: readonly ClusterAnswer[]): readonly string[] {
-  const all = superseded(self, agent, holders);
-  if (removerOf(agent, holders, all) === agent.member) return all;
+function membersToRemove(
+  self: LocalReplica,
+  agent: Agent,
+  holders: readonly ClusterAnswer[],
+): readonly string[] {
+  const all = supersededMembers(self, agent, holders);
+  if (chooseRemover(agent, holders, all) === agent.member) return all;
   const isKnown = holders.some((each) => each.holders.includes(agent.member));
   return all.filter((member) => member === agent.member && !isKnown);
 }
@@ -104,26 +122,26 @@ function dueHere(self: Self, agent: Agent, holders: readonly ClusterAnswer[]): r
  * The first listed replica whose register needs the unreachable members for its quorum, or else the first of all. Only
  * a force-forget restores that quorum, and another replica would see no need for one.
  */
-function removerOf(
+function chooseRemover(
   agent: Agent,
   holders: readonly ClusterAnswer[],
-  due: readonly string[],
+  toRemove: readonly string[],
 ): string | undefined {
   const members = new Map(agent.members().map((each) => [each.member, each]));
-  function remains(member: string): boolean {
+  function staysMember(member: string): boolean {
     const found = members.get(member);
-    return found?.isGone === false && (found.connected || !due.includes(member));
+    return found?.isGone === false && (found.connected || !toRemove.includes(member));
   }
   const withoutQuorum = holders.find(({ member }) => {
     const guardians = members.get(member)?.guardians;
-    return guardians && guardians.members.filter(remains).length < guardians.quorum;
+    return guardians && guardians.members.filter(staysMember).length < guardians.quorum;
   });
   return (withoutQuorum ?? holders[0])?.member;
 }
 
 /** Returns the function that advances the removals. Unreachable members go first, because they would block a leave. */
 function createRemover(
-  running: Running,
+  running: RunningMember,
   signal: AbortSignal,
 ): (members: readonly string[]) => Promise<Result<unknown>> {
   const { agent, membership } = running;
@@ -143,7 +161,7 @@ function createRemover(
     const lost = members.filter((member) => !connected.includes(member));
     if (lost.length > 0) return forget(lost);
     const [leaver] = members;
-    const leaveSignal = AbortSignal.any([signal, AbortSignal.timeout(leaveMs)]);
+    const leaveSignal = AbortSignal.any([signal, AbortSignal.timeout(leaveTimeoutMs)]);
     return leaver === undefined ? ok(undefined) : removeReplica(agent, leaver, leaveSignal);
   };
 }

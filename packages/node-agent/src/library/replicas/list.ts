@@ -12,7 +12,7 @@ export interface ReplicaList {
 
 const minSecretLength = 32;
 const maxEntries = 15;
-const entryShape = /^(\[[\da-f:.]+\]|[\w.-]{1,240}):[1-9]\d*$/i;
+const entryPattern = /^(\[[\da-f:.]+\]|[\w.-]{1,240}):[1-9]\d*$/i;
 
 /** Returns undefined without `replicas`. Code: `bad-option`. */
 export function replicaListOf(options: IpamOptions): Result<ReplicaList | undefined> {
@@ -47,7 +47,7 @@ function parseEntries(replicas: readonly string[]): Result<readonly string[]> {
     return refuse('bad-option', `\`replicas\` must list 1 to ${maxEntries} replicas.`);
   const entries: string[] = [];
   for (const text of replicas.map((each) => each.trim())) {
-    const url = entryShape.test(text) ? URL.parse(`tcp://${text.toLowerCase()}`) : null;
+    const url = entryPattern.test(text) ? URL.parse(`tcp://${text.toLowerCase()}`) : null;
     if (url === null || ['0.0.0.0', '[::]'].includes(url.hostname))
       return refuse(
         'bad-option',

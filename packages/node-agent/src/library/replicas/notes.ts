@@ -7,7 +7,7 @@ import * as z from 'zod';
 import { writeDurably } from '../../support/disk.ts';
 import { fileErrorText } from '../../support/fileErrorText.ts';
 
-interface Content {
+interface NotesContent {
   /** The entry at which this replica last found itself. */
   readonly entry?: string | undefined;
   /** The list that had this entry. Release 0.4.0 did not store it. */
@@ -18,7 +18,7 @@ interface Content {
   readonly holders: readonly string[];
 }
 
-const shape: z.ZodType<Content> = z.object({
+const shape: z.ZodType<NotesContent> = z.object({
   entry: z.string().optional(),
   list: z.array(z.string()).optional(),
   isFounding: z.boolean(),
@@ -27,15 +27,15 @@ const shape: z.ZodType<Content> = z.object({
 
 /** The stored notes of one replica. */
 export interface Notes {
-  readonly value: Content;
+  readonly value: NotesContent;
   /** Stores a change durably. Code: `storage`. */
-  update(change: Partial<Content>): Result<void>;
+  update(change: Partial<NotesContent>): Result<void>;
 }
 
 /** Reads the notes of a state directory. Code: `state-io`. */
 export function openNotes(stateDir: string): Result<Notes> {
   const path = join(stateDir, 'replicas.json');
-  let value: Content = { isFounding: false, holders: [] };
+  let value: NotesContent = { isFounding: false, holders: [] };
   try {
     if (existsSync(path)) value = shape.parse(JSON.parse(readFileSync(path, 'utf8')));
   } catch (error) {

@@ -13,29 +13,29 @@ import { preloadLibp2p } from '../../transport/index.ts';
 import { withServers } from '../createAgent.ts';
 import type { Settings } from '../options.ts';
 import { forceAdvice } from '../quorumAdvice.ts';
-import { type Running, startMember } from '../startMember.ts';
-import { untilGuarded } from '../untilGuarded.ts';
-import { hasEnded, isExpelled, pollService } from './answer.ts';
-import { clustersIn, failuresIn, isFoundingComplete } from './decide.ts';
+import { type RunningMember, startMember } from '../startMember.ts';
+import { waitForGuardians } from '../untilGuarded.ts';
+import { isLeavingOrRemoved, isRemoved, pollService } from './answer.ts';
+import { clusterAnswers, describeFailures, isFoundingComplete } from './decide.ts';
 import { enterCluster } from './enter.ts';
-import { followList } from './followList.ts';
+import { startReconciling } from './followList.ts';
 import { addressOf, type ReplicaList } from './list.ts';
 import { pollReplicas } from './poll.ts';
-import { editedEntries, onOwnPort } from './ports.ts';
-import { createSelf, type Self } from './self.ts';
-import { keepTrying } from './waiting.ts';
+import { replacementEntries, startOnOwnPort } from './ports.ts';
+import { createLocalReplica, type LocalReplica } from './self.ts';
+import { retryUntilDone } from './waiting.ts';
 
 /** A replica that reopens waits at most this many milliseconds to learn whether it was removed meanwhile. */
-const removalCheckMs = 3_000;
+const removalCheckTimeoutMs = 3_000;
 /** A replica that has left keeps running for this many milliseconds, so that the others receive its last messages. */
 const lingerMs = 2_000;
 
 /** Founds, joins or reopens, and then keeps the members in line with the list. A refusal leaves nothing running. */
-export async function openListed(
+export async function openListedReplica(
   settings: Settings,
   list: ReplicaList,
   options: IpamOptions,
-): Promise<Result<Running>> {
+): Promise<Result<RunningMember>> {
   for (;;) {
     const opened = await openOnce(settings, list, options);
     if (opened.ok || opened.error.code !== 'just-removed') return opened;
@@ -47,39 +47,41 @@ async function openOnce(
   settings: Settings,
   list: ReplicaList,
   { cluster = 'ipam', signal = new AbortController().signal }: IpamOptions,
-): Promise<Result<Running>> {
+): Promise<Result<RunningMember>> {
   const { stateDir } = settings.agent;
-  const created = createSelf(settings.agent, list);
+  const created = createLocalReplica(settings.agent, list);
   if (!created.ok) return created;
   const self = created.value;
   await preloadLibp2p();
   const cleared = await archiveIfRemoved(self, signal);
   if (!cleared.ok) return cleared;
   const isNew = checkUnused(stateDir).ok;
-  const founding = { stateDir, cluster, pools: settings.pools };
-  const entered = isNew ? await enterCluster(self, founding, signal) : ok(undefined);
+  const initOptions = { stateDir, cluster, pools: settings.pools };
+  const entered = isNew ? await enterCluster(self, initOptions, signal) : ok(undefined);
   if (!entered.ok) return entered;
   const started = await start(self, entered.value);
   if (!started.ok) return started;
   self.running = started.value;
   // Only the program knows whether a peer's ranges are still in use, so the list removes no peer.
-  const agent = isForRanges(self.options) ? started.value.agent : followList(self, started.value);
+  const agent = isForRanges(self.options)
+    ? started.value.agent
+    : startReconciling(self, started.value);
   const mustWait = isNew || self.notes.value.isFounding;
   const ready = mustWait
-    ? await keepTrying(self, signal, () => checkJoined(self, agent, signal))
+    ? await retryUntilDone(self, signal, () => checkJoined(self, agent, signal))
     : ok(undefined);
   if (!ready.ok) {
     if (agent.leaving().state === 'left') await sleep(lingerMs);
     await agent.stop();
     return ready;
   }
-  if (mustWait) await untilGuarded(agent, signal);
+  if (mustWait) await waitForGuardians(agent, signal);
   const served = await withServers(agent, settings.agent);
   return served.ok ? ok({ ...started.value, agent: served.value }) : served;
 }
 
 /** Moves the state of a removed member aside if its entry is listed, so that the replica joins as a new one. */
-async function archiveIfRemoved(self: Self, signal: AbortSignal): Promise<Result<void>> {
+async function archiveIfRemoved(self: LocalReplica, signal: AbortSignal): Promise<Result<void>> {
   const { stateDir } = self.options;
   const stored = findStoredMember({ stateDir, replaceableEnds: [] });
   if (!stored.ok) return stored;
@@ -87,9 +89,9 @@ async function archiveIfRemoved(self: Self, signal: AbortSignal): Promise<Result
   const { member, end } = stored.value;
   self.member = member;
   if (end === undefined) {
-    const timeout = AbortSignal.timeout(removalCheckMs);
+    const timeout = AbortSignal.timeout(removalCheckTimeoutMs);
     const poll = await pollReplicas(self, AbortSignal.any([signal, timeout]));
-    if (!clustersIn(poll).some(({ isAskerGone }) => isAskerGone)) return ok(undefined);
+    if (!clusterAnswers(poll).some(({ isAskerGone }) => isAskerGone)) return ok(undefined);
   }
   if (end === 'revoked')
     return refuse('left', 'This replica was revoked. To join as a new one, erase its `stateDir`.');
@@ -103,22 +105,30 @@ async function archiveIfRemoved(self: Self, signal: AbortSignal): Promise<Result
   return savedNames.ok ? archiveMember(stateDir) : savedNames;
 }
 
-async function isListed(self: Self): Promise<boolean> {
+async function isListed(self: LocalReplica): Promise<boolean> {
   if (self.entries.includes(self.notes.value.entry ?? '')) return true;
-  return (await editedEntries(self)).length > 0;
+  return (await replacementEntries(self)).length > 0;
 }
 
 /** Starts the agent without its servers, which must neither allocate nor report readiness during a founding. */
-async function start(self: Self, release?: () => Promise<void>): Promise<Result<Running>> {
+async function start(
+  self: LocalReplica,
+  release?: () => Promise<void>,
+): Promise<Result<RunningMember>> {
   const { entries } = self;
   const { api: _, http: __, ...options } = self.options;
-  const started = await onOwnPort(self, (listen, entry) => {
+  const started = await startOnOwnPort(self, (listen, entry) => {
     const others = entries.filter((each) => each !== entry).map(addressOf);
-    const own = entry && {
+    const entryOptions = entry && {
       name: options.name || entry,
       advertise: options.advertise ?? [addressOf(entry)],
     };
-    const all = { ...options, ...own, listen, peers: [...others, ...(options.peers ?? [])] };
+    const all = {
+      ...options,
+      ...entryOptions,
+      listen,
+      peers: [...others, ...(options.peers ?? [])],
+    };
     return startMember(withPortSharing(all, { release, polls: pollService(self) }));
   });
   await release?.();
@@ -127,12 +137,12 @@ async function start(self: Self, release?: () => Promise<void>): Promise<Result<
 
 /** Succeeds once this replica votes, and the founding of its cluster is complete. Otherwise says what is missing. */
 async function checkJoined(
-  self: Self,
+  self: LocalReplica,
   agent: Agent,
   signal: AbortSignal,
 ): Promise<Result<void> | string> {
   const { entries, notes } = self;
-  if (hasEnded(agent)) return checkRemoval(agent);
+  if (isLeavingOrRemoved(agent)) return checkRemoval(agent);
   const voters = agent.status().sharedNames?.voters ?? [];
   const isSpare = entries.length > maxVoters && voters.length >= maxVoters;
   // The peers of `openRanges` have no name log, and so no voters.
@@ -145,9 +155,9 @@ async function checkJoined(
     !isFoundingComplete(entries.length, { members, voters: needsVote ? voters.length : members })
   ) {
     const poll = await pollReplicas(self, signal);
-    const own = clustersIn(poll).filter(({ network }) => network === agent.network);
-    if (own.every(({ isFounding }) => isFounding))
-      return `A new cluster serves once every listed replica has joined. ${failuresIn(poll)}`.trim();
+    const sameCluster = clusterAnswers(poll).filter(({ network }) => network === agent.network);
+    if (sameCluster.every(({ isFounding }) => isFounding))
+      return `A new cluster serves once every listed replica has joined. ${describeFailures(poll)}`.trim();
   }
   return notes.update({ isFounding: false });
 }
@@ -155,7 +165,7 @@ async function checkJoined(
 /** Waits for a leave to finish, because the others may still need this replica's vote. */
 function checkRemoval(agent: Agent): Result<never> | string {
   const { state, message = 'A quarantine has interrupted its leave.' } = agent.leaving();
-  if (state === 'left' || isExpelled(agent))
+  if (state === 'left' || isRemoved(agent))
     return refuse('just-removed', 'This replica was removed while it opened.');
   if (state === 'quarantined') return refuse('left', `This replica was removed. ${message}`);
   return 'This replica was removed, and joins anew once the others have taken over its duties.';

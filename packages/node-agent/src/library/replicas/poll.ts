@@ -1,13 +1,13 @@
 /** Asks the listed replicas what runs at their entries. */
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { pollReplica } from '../../transport/replicaPoll.ts';
-import { entryOf } from './decide.ts';
+import { entryOfStart } from './decide.ts';
 import { addressOf } from './list.ts';
 import { type Answer, answerShape, type Poll, type Question } from './messages.ts';
-import type { Self } from './self.ts';
+import type { LocalReplica } from './self.ts';
 
 /** What each failure of a dial means for an entry. */
-const failures: Readonly<Record<string, string>> = {
+const failureMessages: Readonly<Record<string, string>> = {
   refused: 'is not running',
   unreachable: 'does not resolve, or has no route',
   'wrong-key': 'runs with another `secret`, or without one',
@@ -16,7 +16,7 @@ const failures: Readonly<Record<string, string>> = {
 
 /** Asks all entries at once, and notes at which one this replica answered. */
 export async function pollReplicas(
-  self: Self,
+  self: LocalReplica,
   signal: AbortSignal,
   { wantsInvitation = false }: Partial<Question> = {},
 ): Promise<Poll> {
@@ -25,20 +25,21 @@ export async function pollReplicas(
     async (entry) => [entry, await queryEntry(self, entry, question, signal)] as const,
   );
   const poll = new Map(await Promise.all(queries));
-  const entry = entryOf(poll, self.start);
+  const entry = entryOfStart(poll, self.start);
   // The next poll repeats a failed write.
   if (entry !== undefined) self.notes.update({ entry, list: self.entries });
   return poll;
 }
 
 async function queryEntry(
-  { keys }: Self,
+  { keys }: LocalReplica,
   entry: string,
   question: Question,
   signal: AbortSignal,
 ): Promise<Result<Answer>> {
   const reply = await pollReplica(addressOf(entry), keys, question, AbortSignal.any([signal]));
-  if (!reply.ok) return refuse(reply.error.code, failures[reply.error.code] ?? 'does not answer');
+  if (!reply.ok)
+    return refuse(reply.error.code, failureMessages[reply.error.code] ?? 'does not answer');
   const answer = answerShape.safeParse(reply.value);
   return answer.success ? ok(answer.data) : refuse('malformed', 'sent an unreadable answer');
 }

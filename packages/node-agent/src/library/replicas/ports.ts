@@ -3,49 +3,49 @@ import { type Result, refuse } from '@hedgerow/core';
 import { lookUpHost } from '../../transport/hostLookup.ts';
 import { ownAddresses } from '../../transport/index.ts';
 import { addressOf, splitEntry } from './list.ts';
-import type { Self } from './self.ts';
+import type { LocalReplica } from './self.ts';
 
 /**
  * Calls `start` with each possible `listen` until one is free, beginning with that of the replica's last entry. `start`
  * also gets the entry, if it is known. Codes: those of `start`, and `not-listed` if no entry resolves to this host.
  */
-export async function onOwnPort<T>(
-  self: Self,
+export async function startOnOwnPort<T>(
+  self: LocalReplica,
   start: (listen: readonly string[], entry: string | undefined) => Promise<Result<T>>,
 ): Promise<Result<T>> {
   const { options, entries, notes } = self;
   const last = notes.value.entry;
-  for (const entry of await editedEntries(self)) {
-    const moved = await start(options.listen ?? listenOf(entry), entry);
-    if (!isPortTaken(moved)) return moved;
+  for (const entry of await replacementEntries(self)) {
+    const result = await start(options.listen ?? listenAddresses(entry), entry);
+    if (!isPortTaken(result)) return result;
   }
   if (options.listen) return start(options.listen, last);
   let started: Result<T> = refuse(
     'not-listed',
     'The entries of `replicas` have different ports, and none resolves to an address of this host. Correct the list or, behind NAT, set `listen`.',
   );
-  const [first = [], ...others] = entries.map(listenOf);
-  const isUniform = others.every((listen) => listen.join() === first.join());
+  const [first = [], ...others] = entries.map(listenAddresses);
+  const haveSameListen = others.every((listen) => listen.join() === first.join());
   // An edited entry may resolve late, or to an address in front of this host.
-  if (isUniform && addedEntries(self).length > 0) {
-    const moved = await start(first, last);
-    if (!isPortTaken(moved)) return moved;
+  if (haveSameListen && addedEntries(self).length > 0) {
+    const result = await start(first, last);
+    if (!isPortTaken(result)) return result;
   }
   if (last !== undefined) {
-    started = await start(listenOf(last), last);
+    started = await start(listenAddresses(last), last);
     if (!isPortTaken(started) || !entries.includes(last)) return started;
   }
-  if (isUniform) return start(first, last);
+  if (haveSameListen) return start(first, last);
   for (const entry of entries) {
     if (!(await isLocal(entry))) continue;
-    started = await start(listenOf(entry), entry);
+    started = await start(listenAddresses(entry), entry);
     if (!isPortTaken(started)) break;
   }
   return started;
 }
 
 /** The new entries of this host that may replace the replica's last one. Those with its port come first. */
-export async function editedEntries(self: Self): Promise<readonly string[]> {
+export async function replacementEntries(self: LocalReplica): Promise<readonly string[]> {
   const { entry: last } = self.notes.value;
   if (last === undefined) return [];
   const before = splitEntry(last);
@@ -64,7 +64,7 @@ export async function editedEntries(self: Self): Promise<readonly string[]> {
  * The entries that the list gained when it lost this replica's. A list that was only shortened has none, so a dropped
  * replica never takes the port of a stopped one.
  */
-function addedEntries({ entries, notes }: Self): readonly string[] {
+function addedEntries({ entries, notes }: LocalReplica): readonly string[] {
   const { entry: last, list, holders } = notes.value;
   if (last === undefined || entries.includes(last)) return [];
   if (list !== undefined) return entries.filter((entry) => !list.includes(entry));
@@ -78,7 +78,7 @@ function isPortTaken(started: Result<unknown>): boolean {
 }
 
 /** All interfaces, because a host's addresses can change. A loopback entry stays private to its host. */
-function listenOf(entry: string): readonly string[] {
+function listenAddresses(entry: string): readonly string[] {
   const { host, port } = splitEntry(entry);
   if (host === 'localhost') return [`/ip4/127.0.0.1/tcp/${port}`];
   if (isLoopback(host)) return [addressOf(entry)];

@@ -4,12 +4,12 @@ import { ok, type Result } from '@hedgerow/core';
 import type { AgentOptions } from '../../contract/agent.ts';
 import { type Log, silentLog } from '../../contract/log.ts';
 import type { PollKeys } from '../../transport/types.ts';
-import type { Running } from '../startMember.ts';
+import type { RunningMember } from '../startMember.ts';
 import type { ReplicaList } from './list.ts';
 import { type Notes, openNotes } from './notes.ts';
 
 /** What the steps of a listed replica share. */
-export interface Self {
+export interface LocalReplica {
   readonly options: AgentOptions;
   readonly entries: readonly string[];
   readonly keys: PollKeys;
@@ -19,11 +19,14 @@ export interface Self {
   readonly log: Log;
   /** The replica's member id, or the one with which it will join. */
   member: string;
-  running?: Running;
+  running?: RunningMember;
 }
 
 /** Reads the replica's notes, and derives its keys. Code: `state-io`. */
-export function createSelf(options: AgentOptions, { entries, secret }: ReplicaList): Result<Self> {
+export function createLocalReplica(
+  options: AgentOptions,
+  { entries, secret }: ReplicaList,
+): Result<LocalReplica> {
   const notes = openNotes(options.stateDir);
   if (!notes.ok) return notes;
   const derive = (purpose: string): Uint8Array =>

@@ -3,36 +3,43 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { type Result, refuse } from '@hedgerow/core';
 import { inCalls } from '../../wording/inCalls.ts';
 import { termsFor } from '../terms.ts';
-import type { Self } from './self.ts';
+import type { LocalReplica } from './self.ts';
 
 /** After this many milliseconds, a program without a logger gets process warnings. */
-const quietMs = 30_000;
+const warnAfterMs = 30_000;
 const firstPauseMs = 100;
 const maxPauseMs = 2_000;
 
 /** Calls `attempt` until it returns a result instead of a reason to wait. Codes: its own, and `aborted`. */
-export async function keepTrying<T>(
-  { log, options }: Self,
+export async function retryUntilDone<T>(
+  { log, options }: LocalReplica,
   signal: AbortSignal,
   attempt: () => Promise<Result<T> | string>,
 ): Promise<Result<T>> {
-  const beganMs = performance.now();
-  let why = '';
-  let warned = '';
+  const startedAtMs = performance.now();
+  let lastReason = '';
+  let warnedReason = '';
   for (let pauseMs = firstPauseMs; !signal.aborted; pauseMs = Math.min(pauseMs * 1.3, maxPauseMs)) {
     const outcome = await attempt();
     if (typeof outcome !== 'string') return outcome;
     if (signal.aborted) break;
     const reason = inCalls(outcome);
-    if (reason !== why) log.info({}, `waiting for the listed replicas: ${reason}`);
-    why = reason;
-    if (!options.log && why !== warned && performance.now() - beganMs > quietMs) {
-      process.emitWarning(`${termsFor(options).opener} is waiting. ${why}`, {
+    if (reason !== lastReason) log.info({}, `waiting for the listed replicas: ${reason}`);
+    lastReason = reason;
+    if (
+      !options.log &&
+      lastReason !== warnedReason &&
+      performance.now() - startedAtMs > warnAfterMs
+    ) {
+      process.emitWarning(`${termsFor(options).openFunction} is waiting. ${lastReason}`, {
         code: 'HEDGEROW_WAITING',
       });
-      warned = why;
+      warnedReason = lastReason;
     }
     await sleep(pauseMs, undefined, { signal }).catch(() => {});
   }
-  return refuse('aborted', `The caller aborted the wait for the listed replicas. ${why}`.trim());
+  return refuse(
+    'aborted',
+    `The caller aborted the wait for the listed replicas. ${lastReason}`.trim(),
+  );
 }
