@@ -7,7 +7,7 @@ import { ok, type Result } from '@hedgerow/core';
 import type { BlockUsage } from '@hedgerow/core/cluster';
 import type { Agent, AgentOptions } from '../contract/agent.ts';
 import { checkInterfaces } from '../host/machine/host.ts';
-import { endAddNotes, noBootId } from '../rundir/index.ts';
+import { noBootId, stopAddTimings } from '../rundir/index.ts';
 import { openState, type State } from '../store/index.ts';
 import { nextTurn } from '../support/turns.ts';
 import { agentHandle } from './operations/handle.ts';
@@ -81,7 +81,7 @@ export async function createAgent(options: AgentOptions): Promise<Result<Agent>>
   await nextTurn();
   await portSharingOf(options).release?.();
   const listening = await parts.transport.start();
-  const existingBlocks = listening.ok ? parts.runDirectory.found() : listening;
+  const existingBlocks = listening.ok ? parts.runDirectory.discoverBlocks() : listening;
   if (!existingBlocks.ok) {
     await stopParts(parts, existingBlocks.error.message);
     return existingBlocks;
@@ -211,7 +211,7 @@ async function stopParts(parts: Parts, why?: string): Promise<void> {
   shell.stop();
   parts.tasks.kernel.stop?.();
   runDirectory.stop(why);
-  if (parts.bootId !== noBootId) endAddNotes(runLocation(parts));
+  if (parts.bootId !== noBootId) stopAddTimings(runLocation(parts));
   await routes?.stop();
   await transport.stop();
   deferredStore.flush();

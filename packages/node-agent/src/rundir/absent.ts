@@ -6,42 +6,42 @@ import type { RunDirectory, RunEvent } from './runDirectory.ts';
 /** The boot id of an agent without a run directory. No machine has it, so it selects no files of another agent. */
 export const noBootId = '00000000-0000-0000-0000-000000000000';
 
-const nothing = (): undefined => undefined;
+const noop = (): undefined => undefined;
 
 /**
- * Creates the substitute for a run directory. `unserved` lists the pools for containers that the cluster has gained,
+ * Creates the substitute for a run directory. `unservedPools` lists the pools for containers that the cluster has gained,
  * which this agent cannot serve.
  */
 export function absentRunDirectory(
-  unserved: () => readonly string[],
+  unservedPools: () => readonly string[],
   onEvent: (event: RunEvent) => void,
 ): RunDirectory {
   return {
-    found: () => ok([]),
-    publish: nothing,
-    reopen: nothing,
-    defer: () => nothing,
-    close: nothing,
+    discoverBlocks: () => ok([]),
+    publish: noop,
+    reopen: noop,
+    defer: () => noop,
+    close: noop,
     withdraw: ({ pool, prefix }) => onEvent({ type: 'withdrawn', pool, prefix }),
     countFree: () => [],
-    setReadiness: nothing,
-    setPrevious: nothing,
+    setReadiness: noop,
+    setPrevious: noop,
     hasExpired: () => false,
     setPools: () => true,
     collect: async (dryRun) => ({ dryRun, leaks: [], swept: { entries: 0, leftovers: 0 } }),
     loss: { report: async () => ({ lost: [] }), accept: async () => ok({ lost: [] }) },
-    problems: () => unserved().map((pool) => waiting('run-directory', 'absent', { pool })),
-    onNames: nothing,
-    poll: nothing,
-    countUsage: nothing,
-    stop: nothing,
+    problems: () => unservedPools().map((pool) => waiting('run-directory', 'absent', { pool })),
+    onNamesChanged: noop,
+    poll: noop,
+    countUsage: noop,
+    stop: noop,
     addresses: () => [],
     listAddresses: async () => [],
     podUse: async () => [],
     claims: async () => [],
-    holder: nothing,
+    holder: noop,
     isAllocated: () => false,
     release: () => refuse('free', 'This agent serves no containers.'),
-    setOwners: nothing,
+    setOwners: noop,
   };
 }

@@ -12,9 +12,9 @@ import { durableNetwork } from '@hedgerow/core/internal/durableClaims';
 import { parseAddressName, readAnsweredMarker } from '@hedgerow/core/internal/scans';
 import type { Steps } from '../support/turns.ts';
 import type { AllocationLog } from './allocationLog.ts';
-import type { AddressPlace } from './holder.ts';
+import type { AddressInBlock } from './holder.ts';
 import { nodeFiles as files } from './nodeFiles.ts';
-import { claimedNames, claimsStamp } from './runAddresses.ts';
+import { claimedNames, claimsFingerprint } from './runAddresses.ts';
 
 /** The tolerated difference between a file's timestamp and the time in the matching log line. */
 const toleranceMs = 50;
@@ -29,25 +29,26 @@ export function* auditSteps(
   log: AllocationLog,
   sinceMs: number,
 ): Steps<Steps<void>> {
-  const { isInDoubt, held, releasedMs } = log;
-  log.isInDoubt = false;
+  const { needsFullAudit, allocations, releasedMs } = log;
+  log.needsFullAudit = false;
   for (const [key, ms] of releasedMs) if (ms < sinceMs - toleranceMs) releasedMs.delete(key);
   const cooldowns = yield* cooldownsSince(place, sinceMs);
-  const stamp = `${held.size} ${yield* claimsStamp(files, place)}`;
-  const isUnchanged = stamp === log.agreedStamp && !isInDoubt && cooldowns.size === 0;
-  log.agreedStamp = stamp;
+  const fingerprint = `${allocations.size} ${yield* claimsFingerprint(files, place)}`;
+  const isUnchanged =
+    fingerprint === log.lastFingerprint && !needsFullAudit && cooldowns.size === 0;
+  log.lastFingerprint = fingerprint;
   const claimed = isUnchanged ? undefined : yield* claimedNames(files, place);
   const differences: { key: string; logged: string | undefined; line: string }[] = [];
-  for (const key of new Set(claimed && [...claimed.keys(), ...held.keys()])) {
-    const [at, logged] = [claimed?.get(key), held.get(key)?.claim];
-    if (at && logged && !isInDoubt && !cooldowns.has(key)) continue;
+  for (const key of new Set(claimed && [...claimed.keys(), ...allocations.keys()])) {
+    const [location, logged] = [claimed?.get(key), allocations.get(key)?.claim];
+    if (location && logged && !needsFullAudit && !cooldowns.has(key)) continue;
     const address = parseAddressName(key);
     const line =
-      at && address
-        ? missingLine(place, { ...at, address }, logged)
+      location && address
+        ? missingLine(place, { ...location, address }, logged)
         : logged && `${Date.now()} ${key} ${logged}`;
     // Make the next audit compare again, because an ADD in progress may complete without changing its block.
-    if (line || !logged) log.agreedStamp = undefined;
+    if (line || !logged) log.lastFingerprint = undefined;
     if (line) differences.push({ key, logged, line });
     yield;
   }
@@ -56,12 +57,12 @@ export function* auditSteps(
   function* report(): Steps<void> {
     const missing = differences.filter(
       ({ key, logged, line }) =>
-        held.get(key)?.claim === logged && !isReleasedSince(key, Number.parseInt(line, 10)),
+        allocations.get(key)?.claim === logged && !isReleasedSince(key, Number.parseInt(line, 10)),
     );
     // Also report a gap in the log if an address is in cooldown without a logged release. That cooldown is the only
     // trace of a container that ran between two audits.
     if (missing.length > 0 || [...cooldowns].some(([key, ms]) => !isReleasedSince(key, ms)))
-      log.gap(
+      log.reportGap(
         'unreported',
         missing.reduce((ms, { line }) => Math.min(ms, Number.parseInt(line, 10)), sinceMs),
       );
@@ -77,15 +78,19 @@ export function* auditSteps(
  * Builds the line that the allocation log lacks for an address. Returns undefined if the address has no completed
  * allocation, or if its claim has the id `logged`, which the log already has.
  */
-function missingLine(place: RunPlace, at: AddressPlace, logged?: string): string | undefined {
-  const holder = holderAt(files, place, at);
+function missingLine(
+  place: RunPlace,
+  location: AddressInBlock,
+  logged?: string,
+): string | undefined {
+  const holder = holderAt(files, place, location);
   if (holder === undefined || holder.claim === logged) return undefined;
   const { attachment, claim } = holder;
   const record = files.lstat(recordPath(place, attachment, claim));
   const isComplete =
     attachment.network === durableNetwork || readAnsweredMarker(files, place, attachment);
   if (typeof record === 'string' || !isComplete) return undefined;
-  return `${Math.floor(record.mtimeMs)} ${allocationLine({ ...at, claim }, attachment, podOf(files, place, attachment))}`;
+  return `${Math.floor(record.mtimeMs)} ${allocationLine({ ...location, claim }, attachment, podOf(files, place, attachment))}`;
 }
 
 function* cooldownsSince(place: RunPlace, sinceMs: number): Steps<ReadonlyMap<string, number>> {

@@ -1,6 +1,6 @@
 /**
  * Moves the run directory's queue of allocations and releases into the agent's log. A killed agent may repeat lines, but skips none.
- * `changes.taken` is the batch in progress. `changes.logged` lets a restarted agent name the holder of a released address.
+ * `changes.batchPath` is the batch in progress. `changes.logged` lets a restarted agent name the holder of a released address.
  */
 import * as fs from 'node:fs';
 import { formatAddress } from '@hedgerow/core/address';
@@ -11,7 +11,7 @@ import { parseAddressName } from '@hedgerow/core/internal/scans';
 import type { Log } from '../contract/log.ts';
 import type { Steps } from '../support/turns.ts';
 
-const gaps = {
+const gapMessages = {
   start: 'the allocation log starts: a reboot releases addresses without a line',
   full: 'the allocation log has a gap: its queue filled up before the agent read it',
   lost: 'the allocation log has a gap: its queue was removed, damaged or unwritable',
@@ -19,7 +19,7 @@ const gaps = {
     'the allocation log has a gap: a plugin or driver is outdated, was killed, or could not write',
 } as const;
 
-const lineShape =
+const linePattern =
   /^(\d{1,15}) (\S+) ([0-9a-f]{16,64})(?: (\S+) ([^\s/]+)\/([^\s:]+):(\S+) (".*"))?$/s;
 
 /** An allocation or release that a plugin has queued for the agent's log. */
@@ -35,7 +35,7 @@ interface Change {
 
 function parseChange(line: string): Change | undefined {
   const [, ms, key = '', claim = '', pool, network, container, ifname, quoted] =
-    lineShape.exec(line) ?? [];
+    linePattern.exec(line) ?? [];
   const parsed = parseAddressName(key);
   if (parsed === undefined) return undefined;
   const change = { line, atMs: Number(ms), key, claim };
@@ -48,39 +48,39 @@ function parseChange(line: string): Change | undefined {
   }
 }
 
-function linesOf(path: string): readonly string[] {
+function readLines(path: string): readonly string[] {
   return fs.existsSync(path) ? fs.readFileSync(path, 'utf8').split('\n').filter(Boolean) : [];
 }
 
 /** Logs the allocations and releases that plugins queue. Its methods throw if the run directory cannot be written. */
 export class AllocationLog {
   /** The logged allocations that have no logged release, by `Change.key`. */
-  readonly held: Map<string, Pick<Change, 'claim' | 'line'>> = new Map();
+  readonly allocations: Map<string, Pick<Change, 'claim' | 'line'>> = new Map();
   /** The time of each recent release, by address. `auditSteps` removes the entries from before its previous run. */
   readonly releasedMs: Map<string, number> = new Map();
   /** True if the next audit must compare every holder with the log, as at the start or after lines were lost. */
-  isInDoubt = true;
+  needsFullAudit = true;
   /**
    * A fingerprint of the claims from the last time that `auditSteps` compared them with this log. It is undefined if
    * they differed. While the fingerprint stays the same, the comparison can be skipped.
    */
-  agreedStamp: string | undefined;
-  readonly #queue: string;
+  lastFingerprint: string | undefined;
+  readonly #queuePath: string;
   readonly #log: Log;
   #unsaved: string[] = [];
   #savedLines = 0;
   #lastMs: number | undefined;
 
   constructor(place: RunPlace, log: Log) {
-    this.#queue = changesPath(place);
+    this.#queuePath = changesPath(place);
     this.#log = log;
   }
 
   /** Creates the queue, and reads what earlier agents of this boot have logged. */
   *open(): Steps<void> {
-    if (!fs.existsSync(this.#queue))
-      this.#create(fs.existsSync(`${this.#queue}.logged`) ? 'lost' : 'start');
-    for (const line of linesOf(`${this.#queue}.logged`)) {
+    if (!fs.existsSync(this.#queuePath))
+      this.#create(fs.existsSync(`${this.#queuePath}.logged`) ? 'lost' : 'start');
+    for (const line of readLines(`${this.#queuePath}.logged`)) {
       const change = parseChange(line);
       if (change !== undefined) this.#remember(change);
       this.#savedLines += 1;
@@ -93,28 +93,28 @@ export class AllocationLog {
    * the current queue for the next call.
    */
   *drain(): Steps<void> {
-    const [queue, taken] = [this.#queue, `${this.#queue}.taken`];
-    const batch = fs.lstatSync(taken, { throwIfNoEntry: false });
+    const [queue, batchPath] = [this.#queuePath, `${this.#queuePath}.taken`];
+    const batch = fs.lstatSync(batchPath, { throwIfNoEntry: false });
     if (batch !== undefined) {
       let isDamaged = false;
-      for (const line of linesOf(taken)) {
+      for (const line of readLines(batchPath)) {
         if (!this.record(line)) isDamaged = true;
         yield;
       }
-      if (batch.size >= maxAppendFileBytes) this.gap('full');
-      else if (isDamaged) this.gap('lost');
+      if (batch.size >= maxAppendFileBytes) this.reportGap('full');
+      else if (isDamaged) this.reportGap('lost');
     }
     try {
       if (this.#unsaved.length > 0) this.#save();
     } finally {
-      if (batch !== undefined) fs.unlinkSync(taken);
+      if (batch !== undefined) fs.unlinkSync(batchPath);
     }
     const size = fs.lstatSync(queue, { throwIfNoEntry: false })?.size;
     if (size === undefined) this.#create('lost');
     else if (size > 0) {
       // Link and then rename, so that the queue's path exists at every moment.
       fs.writeFileSync(`${queue}.new`, '', { mode: 0o600 });
-      fs.linkSync(queue, taken);
+      fs.linkSync(queue, batchPath);
       fs.renameSync(`${queue}.new`, queue);
     }
   }
@@ -127,12 +127,12 @@ export class AllocationLog {
     const change = parseChange(line);
     if (change === undefined) return false;
     const { atMs, key, claim, holder } = change;
-    const before = this.held.get(key);
-    const isLogged = before?.claim === claim;
+    const previous = this.allocations.get(key);
+    const isLogged = previous?.claim === claim;
     if (holder ? isLogged : !isLogged) return true;
-    if (holder && before) this.record(`${atMs} ${key} ${before.claim}`, true);
+    if (holder && previous) this.record(`${atMs} ${key} ${previous.claim}`, true);
     const code = holder ? 'allocated' : 'released';
-    const fields = holder ?? parseChange(before?.line ?? '')?.holder;
+    const fields = holder ?? parseChange(previous?.line ?? '')?.holder;
     const at = new Date(atMs).toISOString();
     // Skip durable addresses. They outlast their claims, so `DurableAddresses` logs them instead.
     if (fields?.['network'] !== durableNetwork)
@@ -144,34 +144,37 @@ export class AllocationLog {
   }
 
   /** Reports that lines may be missing from `sinceMs` until now. */
-  gap(cause: keyof typeof gaps, sinceMs: number | undefined = this.#lastMs): void {
+  reportGap(cause: keyof typeof gapMessages, sinceMs: number | undefined = this.#lastMs): void {
     const since = sinceMs === undefined ? {} : { since: new Date(sinceMs).toISOString() };
     const level = cause === 'start' ? 'info' : 'warn';
-    this.#log[level]({ code: 'allocation-gap', cause, ...since }, gaps[cause]);
-    this.isInDoubt = true;
+    this.#log[level]({ code: 'allocation-gap', cause, ...since }, gapMessages[cause]);
+    this.needsFullAudit = true;
   }
 
   #create(cause: 'start' | 'lost'): void {
-    fs.writeFileSync(this.#queue, '', { flag: 'wx', mode: 0o600 });
-    this.gap(cause);
+    fs.writeFileSync(this.#queuePath, '', { flag: 'wx', mode: 0o600 });
+    this.reportGap(cause);
   }
 
   #remember({ key, claim, line, holder, atMs }: Change): void {
-    if (holder) this.held.set(key, { claim, line });
-    else this.held.delete(key);
+    if (holder) this.allocations.set(key, { claim, line });
+    else this.allocations.delete(key);
     this.#lastMs = atMs;
   }
 
   /** Appends the newly logged lines to `changes.logged`, and rewrites that file once most of it is obsolete. */
   #save(): void {
-    const [path, added] = [`${this.#queue}.logged`, this.#unsaved.splice(0)];
+    const [path, added] = [`${this.#queuePath}.logged`, this.#unsaved.splice(0)];
     this.#savedLines += added.length;
-    if (this.#savedLines <= 2 * this.held.size + 1000) {
+    if (this.#savedLines <= 2 * this.allocations.size + 1000) {
       fs.appendFileSync(path, `\n${added.join('\n')}`);
       return;
     }
-    fs.writeFileSync(`${path}.new`, [...this.held.values()].map(({ line }) => line).join('\n'));
+    fs.writeFileSync(
+      `${path}.new`,
+      [...this.allocations.values()].map(({ line }) => line).join('\n'),
+    );
     fs.renameSync(`${path}.new`, path);
-    this.#savedLines = this.held.size;
+    this.#savedLines = this.allocations.size;
   }
 }

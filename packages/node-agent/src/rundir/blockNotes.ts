@@ -51,100 +51,108 @@ export interface NoteStore {
 export type BlockPhase = 'open' | 'closed' | 'draining' | 'removed';
 
 /** Which block a note is about. */
-interface NotedBlock {
+interface JournalBlock {
   readonly pool: string;
   readonly prefix: Cidr;
 }
 
 /** The block journal, which stores the phase of each block on this boot. */
-export interface BlockNotes {
+export interface BlockJournal {
   get(pool: string, prefix: Cidr): BlockPhase | undefined;
   /** Stores a block's phase for this boot. A refusal changes nothing. */
   set(pool: string, prefix: Cidr, phase: BlockPhase): Result<void>;
   /** All blocks that have a note. */
-  all(): readonly NotedBlock[];
+  all(): readonly JournalBlock[];
   /**
    * Records that an operator has accepted the loss of wiped blocks. It stores their new phases in one write, and then
    * clears `isDirectoryLost`. After a crash between these steps, the new phases apply but `isDirectoryLost` stays true.
    * It also stays true after a refusal.
    */
-  acceptLoss(blocks: readonly (NotedBlock & { readonly phase: BlockPhase })[]): Result<void>;
+  acceptLoss(blocks: readonly (JournalBlock & { readonly phase: BlockPhase })[]): Result<void>;
   /** True if the run directory was wiped or rolled back since this boot's first note. Missing blocks may be in use. */
   readonly isDirectoryLost: boolean;
 }
 
 type Changes = Readonly<Record<string, string | undefined>>;
 
-const start = 'block ';
+const notePrefix = 'block ';
 /** The note with the sequence number. It cannot collide with a block's, whose name has a pool and a prefix. */
-const numberName = 'block notes';
+const sequenceNote = 'block notes';
 const phases: ReadonlySet<string> = new Set<BlockPhase>(['open', 'closed', 'draining', 'removed']);
 
 /** Loads the block journal of this boot. Refuses if the store cannot be read. */
-export function readBlockNotes(
+export function readBlockJournal(
   store: NoteStore,
   bootId: string,
   files: Files,
   place: RunPlace,
-): Result<BlockNotes> {
-  const stored = store.notes(start);
+): Result<BlockJournal> {
+  const stored = store.notes(notePrefix);
   if (!stored.ok) return stored;
-  const ofBoot = new Map<string, string>();
+  const bootNotes = new Map<string, string>();
   for (const [name, text] of stored.value) {
     const [value = '', boot] = text.split(' ');
-    if (boot === bootId) ofBoot.set(name, value);
+    if (boot === bootId) bootNotes.set(name, value);
   }
-  const inDatabase = Number(ofBoot.get(numberName) ?? 0);
-  ofBoot.delete(numberName);
-  const inDirectory = numberIn(files, place);
-  const last = Math.max(inDirectory, inDatabase);
-  const counter = createNoteCounter(files, place, last, inDirectory < inDatabase);
-  if (inDirectory <= inDatabase) {
-    return ok(notesOver(store, bootId, { known: phasesOf(ofBoot), unwritten: {}, counter }));
+  const databaseSequence = Number(bootNotes.get(sequenceNote) ?? 0);
+  bootNotes.delete(sequenceNote);
+  const runDirSequence = readSequence(files, place);
+  const last = Math.max(runDirSequence, databaseSequence);
+  const counter = createSequenceCounter(files, place, last, runDirSequence < databaseSequence);
+  if (runDirSequence <= databaseSequence) {
+    return ok(
+      createJournal(store, bootId, {
+        phaseByBlock: parsePhases(bootNotes),
+        unwritten: {},
+        counter,
+      }),
+    );
   }
-  const known = phasesIn(files, place);
-  const unwritten: Record<string, string | undefined> = { [numberName]: `${last} ${bootId}` };
-  for (const name of ofBoot.keys()) unwritten[name] = undefined;
-  for (const [name, phase] of known) unwritten[name] = `${phase} ${bootId}`;
+  const phaseByBlock = readPhasesFromRunDir(files, place);
+  const unwritten: Record<string, string | undefined> = { [sequenceNote]: `${last} ${bootId}` };
+  for (const name of bootNotes.keys()) unwritten[name] = undefined;
+  for (const [name, phase] of phaseByBlock) unwritten[name] = `${phase} ${bootId}`;
   // Continue even if this write fails, because the journal's next write includes these changes.
   const isWritten = store.putNotes(unwritten).ok;
-  return ok(notesOver(store, bootId, { known, unwritten: isWritten ? {} : unwritten, counter }));
+  return ok(
+    createJournal(store, bootId, { phaseByBlock, unwritten: isWritten ? {} : unwritten, counter }),
+  );
 }
 
-interface Known {
-  readonly known: Map<string, BlockPhase>;
+interface JournalState {
+  readonly phaseByBlock: Map<string, BlockPhase>;
   /** Changes that are not in the database yet. */
   unwritten: Changes;
-  readonly counter: NoteCounter;
+  readonly counter: SequenceCounter;
 }
 
-function notesOver(store: NoteStore, bootId: string, state: Known): BlockNotes {
-  const { known, counter } = state;
+function createJournal(store: NoteStore, bootId: string, state: JournalState): BlockJournal {
+  const { phaseByBlock, counter } = state;
   function write(phases: readonly (readonly [string, BlockPhase])[]): Result<void> {
     const number = counter.next();
     if (typeof number === 'string') return refuse('run-directory', number);
-    const changes: Record<string, string> = { [numberName]: `${number} ${bootId}` };
+    const changes: Record<string, string> = { [sequenceNote]: `${number} ${bootId}` };
     for (const [name, phase] of phases) changes[name] = `${phase} ${bootId}`;
     // The write needs no sync, because the notes of this boot are ignored after a power loss.
     const written = store.putNotes({ ...state.unwritten, ...changes }, 'boot');
     if (!written.ok) return written;
-    counter.written();
+    counter.commit();
     state.unwritten = {};
-    for (const [name, phase] of phases) known.set(name, phase);
+    for (const [name, phase] of phases) phaseByBlock.set(name, phase);
     return written;
   }
   return {
-    get: (pool, prefix) => known.get(nameOf(pool, prefix)),
+    get: (pool, prefix) => phaseByBlock.get(nameOf(pool, prefix)),
     set(pool, prefix, phase) {
       const name = nameOf(pool, prefix);
-      return known.get(name) === phase ? ok(undefined) : write([[name, phase]]);
+      return phaseByBlock.get(name) === phase ? ok(undefined) : write([[name, phase]]);
     },
-    all: () => [...known.keys()].map(blockOf),
+    all: () => [...phaseByBlock.keys()].map(blockOf),
     acceptLoss(blocks) {
       const written = write(
         blocks.map(({ pool, prefix, phase }) => [nameOf(pool, prefix), phase] as const),
       );
-      const problem = written.ok && counter.isLost ? counter.renew() : undefined;
+      const problem = written.ok && counter.isLost ? counter.rewrite() : undefined;
       return problem === undefined ? written : refuse('run-directory', problem);
     },
     get isDirectoryLost() {
@@ -154,23 +162,24 @@ function notesOver(store: NoteStore, bootId: string, state: Known): BlockNotes {
 }
 
 function nameOf(pool: string, prefix: Cidr): string {
-  return `${start}${pool} ${prefix}`;
+  return `${notePrefix}${pool} ${prefix}`;
 }
 
-function blockOf(name: string): NotedBlock {
-  const [pool = '', prefix = ''] = name.slice(start.length).split(' ');
+function blockOf(name: string): JournalBlock {
+  const [pool = '', prefix = ''] = name.slice(notePrefix.length).split(' ');
   return { pool, prefix };
 }
 
-function phasesOf(noted: ReadonlyMap<string, string>): Map<string, BlockPhase> {
-  const known = new Map<string, BlockPhase>();
-  for (const [name, phase] of noted) if (phases.has(phase)) known.set(name, phase as BlockPhase);
-  return known;
+function parsePhases(notes: ReadonlyMap<string, string>): Map<string, BlockPhase> {
+  const phaseByBlock = new Map<string, BlockPhase>();
+  for (const [name, phase] of notes)
+    if (phases.has(phase)) phaseByBlock.set(name, phase as BlockPhase);
+  return phaseByBlock;
 }
 
 /** Derives each block's phase from its location in the run directory. */
-function phasesIn(files: Files, place: RunPlace): Map<string, BlockPhase> {
-  const known = new Map<string, BlockPhase>();
+function readPhasesFromRunDir(files: Files, place: RunPlace): Map<string, BlockPhase> {
+  const phaseByBlock = new Map<string, BlockPhase>();
   const pools = listPools(files, place);
   for (const pool of typeof pools === 'string' ? [] : pools) {
     for (const [area, phase] of [
@@ -180,36 +189,36 @@ function phasesIn(files: Files, place: RunPlace): Map<string, BlockPhase> {
       const names = files.readdir(areaPath(place, pool, area));
       for (const name of typeof names === 'string' ? [] : names) {
         const block = parseBlockName(name);
-        if (block !== undefined) known.set(nameOf(pool, formatPrefix(block)), phase);
+        if (block !== undefined) phaseByBlock.set(nameOf(pool, formatPrefix(block)), phase);
       }
     }
   }
-  return known;
+  return phaseByBlock;
 }
 
 /**
  * Keeps the block journal's sequence number in the run directory. The number is stored as a symlink, so a wipe that
  * deletes only symlinks is detected too.
  */
-interface NoteCounter {
+interface SequenceCounter {
   /**
    * Returns the sequence number for the block journal's next write, or an error message. Unless `isLost` is true, it
    * first writes that number to the run directory.
    */
   next(): number | string;
   /** Advances the counter. Call it once the database has stored the number that `next` returned. */
-  written(): void;
+  commit(): void;
   /**
    * Atomically writes the block journal's last sequence number to the run directory again, and clears `isLost`. Returns
    * an error message if that fails.
    */
-  renew(): string | undefined;
-  /** True if the number in the run directory is missing or outdated. It is then not updated until `renew`. */
+  rewrite(): string | undefined;
+  /** True if the number in the run directory is missing or outdated. It is then not updated until `rewrite`. */
   readonly isLost: boolean;
 }
 
 /** The number in the run directory; 0 when there is none. */
-function numberIn(files: Files, place: RunPlace): number {
+function readSequence(files: Files, place: RunPlace): number {
   const read = files.readlink(notesPath(place));
   const number = typeof read === 'string' ? 0 : Number(read.target);
   return Number.isSafeInteger(number) && number > 0 ? number : 0;
@@ -219,38 +228,38 @@ function numberIn(files: Files, place: RunPlace): number {
  * Creates the counter of the block journal's writes, which continues after the sequence number `last`. `wasLost` is
  * true if the run directory no longer has that number.
  */
-function createNoteCounter(
+function createSequenceCounter(
   files: Files,
   place: RunPlace,
   last: number,
   wasLost: boolean,
-): NoteCounter {
+): SequenceCounter {
   let isLost = wasLost;
-  let shown = last;
-  /** The journal's last stored sequence number. Only `written` advances it, so a failed write's number is reused. */
+  let linkedNumber = last;
+  /** The journal's last stored sequence number. Only `commit` advances it, so a failed write's number is reused. */
   let number = last;
   function checkLost(): boolean {
-    isLost ||= numberIn(files, place) !== shown;
+    isLost ||= readSequence(files, place) !== linkedNumber;
     return isLost;
   }
   return {
     next() {
       if (checkLost()) return number + 1;
-      if (shown === number) {
-        const error = show(files, place, number + 1);
+      if (linkedNumber === number) {
+        const error = writeSequence(files, place, number + 1);
         if (error !== undefined) return `cannot number a block journal entry: ${error}`;
-        shown = number + 1;
+        linkedNumber = number + 1;
       }
       return number + 1;
     },
-    written() {
+    commit() {
       number += 1;
-      shown = Math.max(shown, number);
+      linkedNumber = Math.max(linkedNumber, number);
     },
-    renew() {
-      const error = show(files, place, number);
+    rewrite() {
+      const error = writeSequence(files, place, number);
       if (error !== undefined) return `cannot renumber the block journal: ${error}`;
-      shown = number;
+      linkedNumber = number;
       isLost = false;
       return undefined;
     },
@@ -261,9 +270,9 @@ function createNoteCounter(
 }
 
 /** Replaces the symlink atomically. First removes any temporary link that a crash left. */
-function show(files: Files, place: RunPlace, number: number): FileError {
+function writeSequence(files: Files, place: RunPlace, number: number): FileError {
   const path = notesPath(place);
-  const prepared = `${path}.new`;
-  files.unlink(prepared);
-  return files.symlink(`${number}`, prepared) ?? files.rename(prepared, path);
+  const tempPath = `${path}.new`;
+  files.unlink(tempPath);
+  return files.symlink(`${number}`, tempPath) ?? files.rename(tempPath, path);
 }

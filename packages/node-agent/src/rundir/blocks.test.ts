@@ -6,16 +6,16 @@ import { nodeFiles } from './nodeFiles.ts';
 import {
   block,
   bootId,
-  free,
+  claimAddress,
   notes,
-  open,
-  pods,
+  openRunDirs,
   pool,
+  poolDir,
   published,
+  releaseAddress,
   runDir,
   setUp,
   start,
-  take,
   takeEvents,
   tearDown,
   wiped,
@@ -29,8 +29,8 @@ describe('a block in the run directory', () => {
   test('stays published with its claims across a restart', async () => {
     start().publish(block);
     expect(await takeEvents()).toEqual([published]);
-    take('10.0.1.5');
-    open.pop()?.stop();
+    claimAddress('10.0.1.5');
+    openRunDirs.pop()?.stop();
     const run = start();
     run.publish(block);
     run.poll();
@@ -56,18 +56,18 @@ describe('a block in the run directory', () => {
   test('that an earlier member left open can be closed, and is withdrawn once it is empty', async () => {
     start().publish(block);
     await takeEvents();
-    take('10.0.1.5');
-    open.pop()?.stop();
+    claimAddress('10.0.1.5');
+    openRunDirs.pop()?.stop();
     notes.entries.clear();
     const run = start({ wallMs: () => Date.now() + 3_600_000 });
-    expect(run.found()).toEqual(ok([{ ...block, used: 1 }]));
-    expect(existsSync(join(pods, 'blocks/10.0.1.0_26'))).toBe(true);
+    expect(run.discoverBlocks()).toEqual(ok([{ ...block, used: 1 }]));
+    expect(existsSync(join(poolDir, 'blocks/10.0.1.0_26'))).toBe(true);
     run.close(block);
     run.withdraw(block);
-    expect(existsSync(join(pods, 'blocks/10.0.1.0_26'))).toBe(false);
-    expect(existsSync(join(pods, 'draining/10.0.1.0_26/10.0.1.5'))).toBe(true);
+    expect(existsSync(join(poolDir, 'blocks/10.0.1.0_26'))).toBe(false);
+    expect(existsSync(join(poolDir, 'draining/10.0.1.0_26/10.0.1.5'))).toBe(true);
     expect(run.problems()).toMatchObject([heldUp('addresses still in use: 1')]);
-    free('10.0.1.5', 'draining');
+    releaseAddress('10.0.1.5', 'draining');
     run.poll();
     expect(await takeEvents()).toContainEqual(withdrawn);
   });
@@ -75,15 +75,15 @@ describe('a block in the run directory', () => {
   test('that a start finds has its usage reported before the reducer sets a goal for it', async () => {
     start().publish(block);
     await takeEvents();
-    take('10.0.1.5');
-    open.pop()?.stop();
+    claimAddress('10.0.1.5');
+    openRunDirs.pop()?.stop();
     const run = start();
-    expect(run.found()).toEqual(ok([{ ...block, used: 1 }]));
+    expect(run.discoverBlocks()).toEqual(ok([{ ...block, used: 1 }]));
     run.poll();
     expect(await takeEvents()).toEqual([
       { type: 'usage', blocks: [{ ...block, used: 1, isOpen: true }] },
     ]);
-    free('10.0.1.5', 'blocks');
+    releaseAddress('10.0.1.5', 'blocks');
     run.poll();
     expect(await takeEvents()).toEqual([
       { type: 'usage', blocks: [{ ...block, used: 0, isOpen: true }] },
@@ -93,24 +93,24 @@ describe('a block in the run directory', () => {
 
   test('that a killed agent was closing is closed as soon as the next start finds it', () => {
     start().publish(block);
-    open.pop()?.stop();
+    openRunDirs.pop()?.stop();
     notes.entries.set('block default 10.0.1.0/26', `closed ${bootId}`);
-    expect(start().found()).toEqual(ok([{ ...block, used: 0 }]));
-    expect(existsSync(join(pods, 'blocks/10.0.1.0_26'))).toBe(false);
+    expect(start().discoverBlocks()).toEqual(ok([{ ...block, used: 0 }]));
+    expect(existsSync(join(poolDir, 'blocks/10.0.1.0_26'))).toBe(false);
   });
 
   test('is closed although the block journal cannot be written, and stays closed after a restart', async () => {
     const run = start();
     run.publish(block);
-    take('10.0.1.5');
+    claimAddress('10.0.1.5');
     notes.full = true;
     run.close(block);
-    expect(existsSync(join(pods, 'blocks/10.0.1.0_26'))).toBe(false);
+    expect(existsSync(join(poolDir, 'blocks/10.0.1.0_26'))).toBe(false);
     expect(run.problems()).toMatchObject([heldUp('disk full')]);
     run.stop();
     notes.full = false;
     start().publish(block);
-    expect(existsSync(join(pods, 'draining/10.0.1.0_26/10.0.1.5'))).toBe(true);
+    expect(existsSync(join(poolDir, 'draining/10.0.1.0_26/10.0.1.5'))).toBe(true);
   });
 
   test('is closed immediately, but not withdrawn, while the block journal cannot be written', async () => {
@@ -120,7 +120,7 @@ describe('a block in the run directory', () => {
     notes.full = true;
     run.withdraw(block);
     run.close(block);
-    expect(existsSync(join(pods, 'blocks/10.0.1.0_26'))).toBe(false);
+    expect(existsSync(join(poolDir, 'blocks/10.0.1.0_26'))).toBe(false);
     expect(await takeEvents()).not.toContainEqual(withdrawn);
     notes.full = false;
     run.poll();
@@ -130,30 +130,30 @@ describe('a block in the run directory', () => {
   test('of an unknown pool is found and can be closed, and its pool is hidden from plugins', async () => {
     start().publish(block);
     await takeEvents();
-    take('10.0.1.5');
-    open.pop()?.stop();
+    claimAddress('10.0.1.5');
+    openRunDirs.pop()?.stop();
     notes.entries.clear();
     const run = start({ pools: [{ ...pool, name: 'another' }] });
-    expect(existsSync(join(pods, 'pool.json'))).toBe(false);
-    expect(run.found()).toEqual(ok([{ ...block, used: 1 }]));
+    expect(existsSync(join(poolDir, 'pool.json'))).toBe(false);
+    expect(run.discoverBlocks()).toEqual(ok([{ ...block, used: 1 }]));
     run.close(block);
-    expect(existsSync(join(pods, 'blocks/10.0.1.0_26'))).toBe(false);
+    expect(existsSync(join(poolDir, 'blocks/10.0.1.0_26'))).toBe(false);
     expect(run.addresses()).toMatchObject([{ address: '10.0.1.5', container: 'c1' }]);
   });
 
   test('that cannot be read stops the start, because it could stay open unnoticed', () => {
     start().publish(block);
-    open.pop()?.stop();
+    openRunDirs.pop()?.stop();
     const readdir = (path: string): ReturnType<typeof nodeFiles.readdir> =>
       path.endsWith('default/blocks') ? 'EIO' : nodeFiles.readdir(path);
-    const found = start({ files: { ...nodeFiles, readdir } }).found();
+    const found = start({ files: { ...nodeFiles, readdir } }).discoverBlocks();
     expect(found).toMatchObject({ ok: false, error: { code: 'run-directory' } });
     expect(found.ok ? '' : found.error.message).toContain('EIO');
   });
 
   test('of an earlier boot is published anew', async () => {
     start().publish(block);
-    open.pop()?.stop();
+    openRunDirs.pop()?.stop();
     await takeEvents();
     start({ bootId: 'fedcba98-7654-3210-fedc-ba9876543210' }).publish(block);
     expect(await takeEvents()).toEqual([published]);
@@ -177,20 +177,20 @@ describe('a block in the run directory', () => {
     const run = start({ wallMs: () => now });
     run.publish(block);
     await takeEvents();
-    take('10.0.1.5');
+    claimAddress('10.0.1.5');
     run.close(block);
     run.withdraw(block);
     run.withdraw(block);
     expect(run.problems()).toMatchObject([heldUp('addresses still in use: 1')]);
-    free('10.0.1.5', 'draining');
-    mkdirSync(join(pods, 'resting/10.0.1.5'));
+    releaseAddress('10.0.1.5', 'draining');
+    mkdirSync(join(poolDir, 'resting/10.0.1.5'));
     run.poll();
     expect(run.problems()).toMatchObject([{ cause: 'cooldown' }]);
     expect((await takeEvents()).filter((event) => Array.isArray(event))).toEqual([]);
     now += 31_000;
     run.poll();
     expect(await takeEvents()).toContainEqual(withdrawn);
-    expect(nodeFiles.readdir(join(pods, 'draining'))).toEqual([]);
+    expect(nodeFiles.readdir(join(poolDir, 'draining'))).toEqual([]);
     run.publish(block);
     expect(await takeEvents()).toEqual([published]);
   });
@@ -199,15 +199,15 @@ describe('a block in the run directory', () => {
     const run = start();
     run.publish(block);
     await takeEvents();
-    take('10.0.1.5');
+    claimAddress('10.0.1.5');
     // The reducer's effect has further fields, such as its type.
     run.withdraw({ ...block, ...{ type: 'withdrawBlock' } });
     expect((await takeEvents()).slice(-2)).toEqual([
       { type: 'usage', blocks: [{ ...block, used: 1, isOpen: true }] },
       published,
     ]);
-    expect(nodeFiles.readdir(join(pods, 'blocks'))).toHaveLength(1);
-    free('10.0.1.5', 'blocks');
+    expect(nodeFiles.readdir(join(poolDir, 'blocks'))).toHaveLength(1);
+    releaseAddress('10.0.1.5', 'blocks');
     run.withdraw(block);
     expect(await takeEvents()).toContainEqual(withdrawn);
   });
@@ -220,14 +220,14 @@ describe('a block in the run directory', () => {
   test('that is closed keeps its addresses, and stays closed after a restart while they are in use', async () => {
     const run = start();
     run.publish(block);
-    take('10.0.1.5');
+    claimAddress('10.0.1.5');
     run.close(block);
     run.poll();
     expect(await takeEvents()).toEqual([
       published,
       { type: 'usage', blocks: [{ ...block, used: 1 }] },
     ]);
-    expect(nodeFiles.readdir(join(pods, 'blocks'))).toEqual([]);
+    expect(nodeFiles.readdir(join(poolDir, 'blocks'))).toEqual([]);
     run.stop();
     const again = start();
     again.publish(block);

@@ -2,7 +2,7 @@
  * Publishes and withdraws blocks in the run directory, so that a crash at any step can be told from a wipe.
  *
  * Publish: create the directory in prepared/, note `open`, create the marker, rename the directory into place.
- * Withdraw: rename it to draining/, note `draining`, wait until it is empty and past its cooldown, note `removed`,
+ * Withdraw: rename it to draining/, note `draining`, wait until it is empty and past its cooldown, note `removeError`,
  * create a directory in prepared/, remove the block, then the marker, then the prepared directory. Notes of other boots
  * are ignored.
  *
@@ -30,7 +30,7 @@ import {
 } from '@hedgerow/core/claims';
 import type { Input } from '@hedgerow/core/cluster';
 import type { HandoverRole } from '@hedgerow/core/internal/nameFiles';
-import type { BlockNotes, BlockPhase } from './blockNotes.ts';
+import type { BlockJournal, BlockPhase } from './blockNotes.ts';
 
 /** One block of one pool. */
 export interface BlockRef {
@@ -55,20 +55,20 @@ export interface BlockRef {
 export type BlockOutcome =
   | { readonly kind: 'published' | 'closed' }
   | { readonly kind: 'withdrawn'; readonly cooldownMs?: number }
-  | { readonly kind: 'wiped'; readonly lost: Lost }
+  | { readonly kind: 'wiped'; readonly lost: LossKind }
   | { readonly kind: 'waiting'; readonly reason: string; readonly cooldownMs?: number };
 
 /**
  * What a wipe removed. `block` is the directory of a published block. `entries` is a block's marker, and so perhaps its
  * allocations. `notes` is the block journal's sequence number.
  */
-export type Lost = Extract<Input, { readonly type: 'wiped' }>['lost'];
+export type LossKind = Extract<Input, { readonly type: 'wiped' }>['lost'];
 
 /** The dependencies of the functions that publish, close and withdraw blocks. */
 export interface BlockContext {
   readonly files: Files;
   readonly place: RunPlace;
-  readonly notes: BlockNotes;
+  readonly notes: BlockJournal;
   /** The cooldown of each pool, in milliseconds. Pools that are not listed use `restMs`. */
   readonly poolCooldowns: Map<string, number>;
   readonly restMs: number;
@@ -88,76 +88,78 @@ export function publishStep(
   block: BlockRef,
   withdrawnBefore: boolean,
 ): BlockOutcome {
-  const emptied = unmarkedStep(context, block);
-  if (emptied !== undefined) return emptied;
+  const wipeOutcome = closeIfUnmarked(context, block);
+  if (wipeOutcome !== undefined) return wipeOutcome;
   const phase = context.notes.get(block.pool, block.prefix);
   if (phase === 'removed' && !withdrawnBefore && !block.isNew) return withdrawStep(context, block);
   // A block that was closed while its ownership was in doubt is not reopened here. It becomes reserve once empty.
   if (phase === 'draining' || phase === 'closed') return withdrawStep(context, block);
   const state = stateOf(context, block);
-  if (typeof state === 'object') return failed('look for the block', state.error);
+  if (typeof state === 'object') return failedOutcome('look for the block', state.error);
   // The block was moved to draining/ without a note, perhaps by hand. It must not reopen, so withdraw it.
   if (state === 'draining') return withdrawStep(context, block);
-  if (state === 'open') return noted(context, block, 'open') ?? { kind: 'published' };
-  return wipedStep(context, block) ?? openAside(context, block);
+  if (state === 'open') return recordPhase(context, block, 'open') ?? { kind: 'published' };
+  return detectWipe(context, block) ?? createBlock(context, block);
 }
 
 /** Builds a new block's directory in prepared/, and moves it into `area`. The block is open only in `blocks`. */
-export function openAside(
+export function createBlock(
   context: BlockContext,
   block: BlockRef,
   area: Area = 'blocks',
 ): BlockOutcome {
   const { files, place } = context;
-  const aside = asidePath(context, block);
-  const made =
-    makeAll(files, [`${poolPath(place, block.pool)}/prepared`, aside]) ??
-    context.prepare?.(block, aside);
-  if (made !== undefined) return failed('prepare the block', made);
-  const unwritten = noted(context, block, area === 'blocks' ? 'open' : 'closed');
-  if (unwritten !== undefined) return unwritten;
+  const preparedDir = preparedBlockPath(context, block);
+  const mkdirError =
+    makeDirectories(files, [`${poolPath(place, block.pool)}/prepared`, preparedDir]) ??
+    context.prepare?.(block, preparedDir);
+  if (mkdirError !== undefined) return failedOutcome('prepare the block', mkdirError);
+  const journalFailure = recordPhase(context, block, area === 'blocks' ? 'open' : 'closed');
+  if (journalFailure !== undefined) return journalFailure;
   const prefix = prefixOf(block.prefix);
-  const moved =
+  const moveError =
     markBlock(files, place, block.pool, prefix) ??
-    files.rename(aside, blockPath(place, block.pool, area, prefix));
-  return moved === undefined ? { kind: 'published' } : failed('open the block', moved);
+    files.rename(preparedDir, blockPath(place, block.pool, area, prefix));
+  return moveError === undefined
+    ? { kind: 'published' }
+    : failedOutcome('open the block', moveError);
 }
 
 /**
  * Closes a block that has lost its marker, and reports it as wiped. The missing marker persists, so no note is needed.
  */
-function unmarkedStep(context: BlockContext, block: BlockRef): BlockOutcome | undefined {
+function closeIfUnmarked(context: BlockContext, block: BlockRef): BlockOutcome | undefined {
   const { files, place } = context;
   const state = stateOf(context, block);
   if (state !== 'open' && state !== 'draining') return undefined;
-  if (isWhole(context, block)) return undefined;
+  if (hasMarker(context, block)) return undefined;
   drainBlock(files, place, block.pool, prefixOf(block.prefix));
   return { kind: 'wiped', lost: 'entries' };
 }
 
 /** What a wipe has removed of this block, if anything. Changes nothing. */
-export function lossOf(context: BlockContext, block: BlockRef): Lost | undefined {
+export function detectLoss(context: BlockContext, block: BlockRef): LossKind | undefined {
   const state = stateOf(context, block);
   if (typeof state === 'object') return undefined;
-  if (state !== 'absent') return isWhole(context, block) ? undefined : 'entries';
-  const wiped = wipedStep(context, block);
+  if (state !== 'absent') return hasMarker(context, block) ? undefined : 'entries';
+  const wiped = detectWipe(context, block);
   return wiped?.kind === 'wiped' ? wiped.lost : undefined;
 }
 
-export function isWhole({ files, place }: BlockContext, { pool, prefix }: BlockRef): boolean {
+export function hasMarker({ files, place }: BlockContext, { pool, prefix }: BlockRef): boolean {
   return isMarked(files, place, pool, prefixOf(prefix));
 }
 
 /**
  * For a block whose directory is missing: `wiped` if a container may have one of its addresses, otherwise undefined.
  */
-export function wipedStep(context: BlockContext, block: BlockRef): BlockOutcome | undefined {
+export function detectWipe(context: BlockContext, block: BlockRef): BlockOutcome | undefined {
   const { files, place, notes } = context;
-  if (typeof files.lstat(asidePath(context, block)) !== 'string') return undefined;
+  if (typeof files.lstat(preparedBlockPath(context, block)) !== 'string') return undefined;
   const phase = notes.get(block.pool, block.prefix);
   if (phase === 'removed') return undefined;
-  const isLeft = isMarked(files, place, block.pool, prefixOf(block.prefix));
-  if (phase !== undefined || isLeft) return { kind: 'wiped', lost: 'block' };
+  const isMarkerLeft = isMarked(files, place, block.pool, prefixOf(block.prefix));
+  if (phase !== undefined || isMarkerLeft) return { kind: 'wiped', lost: 'block' };
   return notes.isDirectoryLost && !block.isNew ? { kind: 'wiped', lost: 'notes' } : undefined;
 }
 
@@ -165,48 +167,53 @@ export function wipedStep(context: BlockContext, block: BlockRef): BlockOutcome 
 export function closeStep(context: BlockContext, block: BlockRef): BlockOutcome {
   const phase = context.notes.get(block.pool, block.prefix);
   const next = phase === 'draining' || phase === 'removed' ? phase : 'closed';
-  return moveAside(context, block, next) ?? { kind: 'closed' };
+  return moveToClosed(context, block, next) ?? { kind: 'closed' };
 }
 
 /** Advances the withdrawal of a block. Repeat it while it returns `waiting`. */
 export function withdrawStep(context: BlockContext, block: BlockRef): BlockOutcome {
   const { files, place, notes } = context;
   const cooldownMs = context.poolCooldowns.get(block.pool) ?? context.restMs;
-  const isOut = notes.get(block.pool, block.prefix) === 'removed';
-  const stopped = moveAside(context, block, isOut ? 'removed' : 'draining');
-  if (stopped !== undefined) return stopped;
+  const isRemoved = notes.get(block.pool, block.prefix) === 'removed';
+  const closeOutcome = moveToClosed(context, block, isRemoved ? 'removed' : 'draining');
+  if (closeOutcome !== undefined) return closeOutcome;
   const prefix = prefixOf(block.prefix);
-  const drained = drainedState(files, place, block.pool, prefix, cooldownMs, context.wallMs());
-  if (drained.kind === 'busy') return waiting(`addresses still in use: ${drained.taken}`);
-  if (drained.kind === 'resting' && !block.skipsCooldown)
-    return { kind: 'waiting', reason: 'in cooldown', cooldownMs: drained.leftMs };
-  if (drained.kind === 'failed') return failed('inspect the block', drained.error);
-  const outcome = noted(context, block, 'removed') ?? remove(context, block);
-  const isEarly = outcome.kind === 'withdrawn' && drained.kind === 'resting';
-  return isEarly ? { kind: 'withdrawn', cooldownMs: drained.leftMs } : outcome;
+  const closing = drainedState(files, place, block.pool, prefix, cooldownMs, context.wallMs());
+  if (closing.kind === 'busy') return waiting(`addresses still in use: ${closing.taken}`);
+  if (closing.kind === 'resting' && !block.skipsCooldown)
+    return { kind: 'waiting', reason: 'in cooldown', cooldownMs: closing.leftMs };
+  if (closing.kind === 'failed') return failedOutcome('inspect the block', closing.error);
+  const outcome = recordPhase(context, block, 'removed') ?? remove(context, block);
+  const isEarly = outcome.kind === 'withdrawn' && closing.kind === 'resting';
+  return isEarly ? { kind: 'withdrawn', cooldownMs: closing.leftMs } : outcome;
 }
 
 /** Removes a block that was seen empty, unless a missing marker shows that it is empty because of a wipe. */
 function remove(context: BlockContext, block: BlockRef): BlockOutcome {
   const { files, place } = context;
   const prefix = prefixOf(block.prefix);
-  const aside = asidePath(context, block);
-  const emptied = unmarkedStep(context, block);
-  if (emptied !== undefined) return emptied;
-  const made = makeAll(files, [`${poolPath(place, block.pool)}/prepared`, aside]);
-  if (made !== undefined) return failed('remove the block', made);
-  const removed = removeDrained(files, place, block.pool, prefix);
-  if (removed !== undefined && removed !== 'ENOENT') {
-    files.rmdir(aside);
-    return noted(context, block, 'draining') ?? failed('remove the block', removed);
+  const preparedDir = preparedBlockPath(context, block);
+  const wipeOutcome = closeIfUnmarked(context, block);
+  if (wipeOutcome !== undefined) return wipeOutcome;
+  const mkdirError = makeDirectories(files, [
+    `${poolPath(place, block.pool)}/prepared`,
+    preparedDir,
+  ]);
+  if (mkdirError !== undefined) return failedOutcome('remove the block', mkdirError);
+  const removeError = removeDrained(files, place, block.pool, prefix);
+  if (removeError !== undefined && removeError !== 'ENOENT') {
+    files.rmdir(preparedDir);
+    return (
+      recordPhase(context, block, 'draining') ?? failedOutcome('remove the block', removeError)
+    );
   }
   // Treat a missing marker as a wipe. It existed a moment ago, so another process is deleting symlinks right now.
   if (unmarkBlock(files, place, block.pool, prefix) === 'ENOENT') {
-    noted(context, block, 'closed');
-    files.rmdir(aside);
+    recordPhase(context, block, 'closed');
+    files.rmdir(preparedDir);
     return { kind: 'wiped', lost: 'entries' };
   }
-  files.rmdir(aside);
+  files.rmdir(preparedDir);
   return { kind: 'withdrawn' };
 }
 
@@ -214,41 +221,42 @@ function remove(context: BlockContext, block: BlockRef): BlockOutcome {
  * Moves the block to draining/, and only then notes the phase, so that a failing database cannot keep it open. A block
  * that was moved without a note is not reopened either. Returns undefined on success.
  */
-function moveAside(
+function moveToClosed(
   context: BlockContext,
   block: BlockRef,
   phase: BlockPhase,
 ): BlockOutcome | undefined {
   const state = stateOf(context, block);
-  if (typeof state === 'object') return failed('look for the block', state.error);
-  if (state === 'absent') return absent(context, block, phase);
-  const emptied = unmarkedStep(context, block);
-  if (emptied !== undefined) return emptied;
+  if (typeof state === 'object') return failedOutcome('look for the block', state.error);
+  if (state === 'absent') return closeAbsentBlock(context, block, phase);
+  const wipeOutcome = closeIfUnmarked(context, block);
+  if (wipeOutcome !== undefined) return wipeOutcome;
   const { files, place } = context;
-  const moved =
+  const moveError =
     state === 'open' ? drainBlock(files, place, block.pool, prefixOf(block.prefix)) : undefined;
-  const unwritten = noted(context, block, phase);
-  return moved === undefined ? unwritten : failed('close the block', moved);
+  const journalFailure = recordPhase(context, block, phase);
+  return moveError === undefined ? journalFailure : failedOutcome('close the block', moveError);
 }
 
 /**
  * Closes or withdraws a block whose directory is missing. If a crash had interrupted the block's opening, that opening
  * is abandoned.
  */
-function absent(
+function closeAbsentBlock(
   context: BlockContext,
   block: BlockRef,
   phase: BlockPhase,
 ): BlockOutcome | undefined {
   const { files, place, notes } = context;
-  const wiped = wipedStep(context, block);
+  const wiped = detectWipe(context, block);
   if (wiped !== undefined) return wiped;
-  const before = notes.get(block.pool, block.prefix);
-  if (before === undefined && phase === 'closed') return undefined;
-  const unwritten = before === undefined ? undefined : noted(context, block, 'removed');
-  if (unwritten !== undefined) return unwritten;
+  const oldPhase = notes.get(block.pool, block.prefix);
+  if (oldPhase === undefined && phase === 'closed') return undefined;
+  const journalFailure =
+    oldPhase === undefined ? undefined : recordPhase(context, block, 'removed');
+  if (journalFailure !== undefined) return journalFailure;
   unmarkBlock(files, place, block.pool, prefixOf(block.prefix));
-  files.rmdir(asidePath(context, block));
+  files.rmdir(preparedBlockPath(context, block));
   return { kind: 'withdrawn' };
 }
 
@@ -256,11 +264,11 @@ export function stateOf(context: BlockContext, block: BlockRef): ReturnType<type
   return blockState(context.files, context.place, block.pool, prefixOf(block.prefix));
 }
 
-function asidePath({ place }: BlockContext, { pool, prefix }: BlockRef): string {
+function preparedBlockPath({ place }: BlockContext, { pool, prefix }: BlockRef): string {
   return `${poolPath(place, pool)}/prepared/${blockName(prefixOf(prefix))}`;
 }
 
-export function noted(
+export function recordPhase(
   context: BlockContext,
   block: BlockRef,
   phase: BlockPhase,
@@ -271,7 +279,7 @@ export function noted(
     : waiting(`cannot write the block journal to the database: ${written.error.message}`);
 }
 
-function makeAll(files: Files, paths: readonly string[]): FileError {
+function makeDirectories(files: Files, paths: readonly string[]): FileError {
   for (const path of paths) {
     const error = files.mkdir(path);
     if (error !== undefined && error !== 'EEXIST') return error;
@@ -279,7 +287,7 @@ function makeAll(files: Files, paths: readonly string[]): FileError {
   return undefined;
 }
 
-export function failed(what: string, error: FileError): BlockOutcome {
+export function failedOutcome(what: string, error: FileError): BlockOutcome {
   return waiting(`cannot ${what}: ${error}`);
 }
 

@@ -73,25 +73,25 @@ interface Context extends Pick<BlockContext, 'files' | 'place'> {
  * except that `blocks` is keyed by prefix.
  */
 export class DurableAddresses {
-  /** The ids of the durable allocations for which a call is claiming addresses right now. `settle` skips them. */
-  readonly claiming: Set<string> = new Set();
+  /** The ids of the durable allocations for which a call is claiming addresses right now. `reconcileSlice` skips them. */
+  readonly claimingIds: Set<string> = new Set();
   readonly #context: Context;
-  readonly #bound = new Map<string, DurableBinding>();
+  readonly #bindings = new Map<string, DurableBinding>();
   readonly #pending = new Map<string, DurableChange>();
   readonly #names = new Map<string, string>();
   /**
    * The ids of the durable allocations whose claims must still be compared with the register. Each maps to its previous
    * binding, if any.
    */
-  readonly #unchecked = new Map<string, DurableBinding | undefined>();
+  readonly #toReconcile = new Map<string, DurableBinding | undefined>();
   /**
    * The bindings that the register may have lost although no caller released them, as after a rollback. `reconcile`
    * reports those that are really lost.
    */
-  readonly #endangered = new Map<string, [DurableBinding, label: string | undefined]>();
-  readonly #contested = new Set<string>();
+  readonly #possiblyLost = new Map<string, [DurableBinding, label: string | undefined]>();
+  readonly #contestedIds = new Set<string>();
   /** Bindings whose name the register lacks. */
-  readonly #unnamed = new Set<string>();
+  readonly #unnamedIds = new Set<string>();
   /** Inherited bindings of names that this node already had. */
   readonly #duplicates = new Set<string>();
   readonly #vacated: VacatedBlocks;
@@ -111,7 +111,7 @@ export class DurableAddresses {
     for (const [note, text] of names.value)
       this.#names.set(note.slice(notePrefix.length), [JSON.parse(text)].flat()[0]);
     for (const id of this.#names.keys()) this.recheck(id);
-    this.stored(estate, false);
+    this.onRegisterStored(estate, false);
     for (const entry of namesIn(files, networkPath(place, durableNetwork)))
       this.#recover(entry.replace(/:.*/, ''));
     return ok(undefined);
@@ -120,16 +120,16 @@ export class DurableAddresses {
   /** Restores a durable allocation to the register if its claim is newer than the database, as after a rollback. */
   #recover(id: string): void {
     this.recheck(id);
-    const isInterrupted = this.#names.has(id) && !this.#bound.has(id);
+    const isInterrupted = this.#names.has(id) && !this.#bindings.has(id);
     const [binding, label = ''] = isInterrupted ? [] : readClaim(this.#context, id);
-    if (!binding || (this.#names.has(id) && isSame(binding, this.#bound.get(id)))) return;
-    this.#endangered.set(id, [binding, label]);
-    if (!this.#bound.has(id)) this.change('bindDurable', binding);
+    if (!binding || (this.#names.has(id) && isSame(binding, this.#bindings.get(id)))) return;
+    this.#possiblyLost.set(id, [binding, label]);
+    if (!this.#bindings.has(id)) this.queueChange('bindDurable', binding);
   }
 
   /** The bindings that are on this node's disk. */
   get bound(): ReadonlyMap<string, DurableBinding> {
-    return this.#bound;
+    return this.#bindings;
   }
 
   /** The changes that are not on disk yet. Each is retried until it is stored or has become impossible. */
@@ -139,7 +139,7 @@ export class DurableAddresses {
 
   /** True until the claims that this start found have been compared with the register. */
   get isRecovering(): boolean {
-    return this.#endangered.size > 0;
+    return this.#possiblyLost.size > 0;
   }
 
   /** The name of each allocation. After a restore of the disk, newer names may be missing. */
@@ -153,46 +153,48 @@ export class DurableAddresses {
   }
 
   /** Returns a durable name's bindings in one pool. It has several only if this node inherited some as an heir. */
-  boundTo(name: Pick<DurableBinding, 'key' | 'pool'>): readonly DurableBinding[] {
+  bindingsForName(name: Pick<DurableBinding, 'key' | 'pool'>): readonly DurableBinding[] {
     const inherited = [...this.#duplicates].filter((id) => id.startsWith(name.key)).sort();
     return [durableId(name), ...inherited]
-      .flatMap((id) => this.#bound.get(id) ?? [])
+      .flatMap((id) => this.#bindings.get(id) ?? [])
       .filter(({ pool }) => pool === name.pool);
   }
 
   /** When an allocation was made, in ISO 8601. */
-  since(id: string): string | undefined {
+  allocatedAt(id: string): string | undefined {
     const notes = this.#context.notes.notes(notePrefix + id);
     return notes.ok ? [JSON.parse(notes.value.get(notePrefix + id) ?? '[]')].flat()[1] : undefined;
   }
 
   /** The stored allocations of a block by address, whether or not they have claims. */
-  rowsIn(block: string): ReadonlyMap<bigint, AddressReport> {
+  reportsForBlock(block: string): ReadonlyMap<bigint, AddressReport> {
     const bindings = [this.blocks.get(block) ?? []].flat().flatMap(bindingsOf);
-    return new Map(bindings.map((each) => [locateBinding(each).address.value, this.#row(each)]));
+    return new Map(
+      bindings.map((each) => [locateBinding(each).address.value, this.#addressReport(each)]),
+    );
   }
 
   /** Updates the known bindings from the blocks that changed. Call it after each write of the register to the disk. */
-  stored({ holdings }: Pick<Estate, 'holdings'>, isLogged = true): void {
+  onRegisterStored({ holdings }: Pick<Estate, 'holdings'>, isLogged = true): void {
     const before = this.blocks;
     this.blocks = new Map(
       holdings.filter((each) => each.durableKeys).map((each) => [each.prefix, each]),
     );
     const old = changedBindings(before, this.blocks);
-    const fresh = changedBindings(this.blocks, before);
+    const changed = changedBindings(this.blocks, before);
     const { state } = this.#context;
     this.#learnNames(before);
-    for (const id of new Set([...old.keys(), ...fresh.keys()])) {
-      const [was, is] = [old.get(id), fresh.get(id)];
-      if (isSame(was, is)) continue;
-      if (is === undefined) this.#bound.delete(id);
-      else this.#bound.set(id, is);
-      this.#unchecked.set(id, was);
-      if (isLogged && was) this.#log('released', this.#row(was));
-      if (isLogged && is) this.#log('allocated', this.#row(is));
+    for (const id of new Set([...old.keys(), ...changed.keys()])) {
+      const [oldBinding, newBinding] = [old.get(id), changed.get(id)];
+      if (isSame(oldBinding, newBinding)) continue;
+      if (newBinding === undefined) this.#bindings.delete(id);
+      else this.#bindings.set(id, newBinding);
+      this.#toReconcile.set(id, oldBinding);
+      if (isLogged && oldBinding) this.#log('released', this.#addressReport(oldBinding));
+      if (isLogged && newBinding) this.#log('allocated', this.#addressReport(newBinding));
       this.#trackDuplicate(id, isLogged);
-      if (was && !this.#pending.has(id) && mayChangeDurable(state) && !state.isLeaving)
-        this.#endangered.set(id, [was, this.#label(was)]);
+      if (oldBinding && !this.#pending.has(id) && mayChangeDurable(state) && !state.isLeaving)
+        this.#possiblyLost.set(id, [oldBinding, this.#label(oldBinding)]);
     }
   }
 
@@ -209,7 +211,7 @@ export class DurableAddresses {
       for (const [index, binding] of bindingsOf(holding).entries()) {
         const id = durableId(binding);
         const name = names[index];
-        if (!name) this.#unnamed.add(id);
+        if (!name) this.#unnamedIds.add(id);
         if (!name || this.#names.has(id) || !isNameOf(binding, name)) continue;
         this.#names.set(id, name);
         notes[notePrefix + id] = JSON.stringify([name]);
@@ -220,7 +222,7 @@ export class DurableAddresses {
   }
 
   #trackDuplicate(id: string, isReported: boolean): void {
-    const binding = this.#bound.get(id);
+    const binding = this.#bindings.get(id);
     this.#duplicates.delete(id);
     if (binding === undefined || binding.key === nameHashOf(binding.key)) return;
     this.#duplicates.add(id);
@@ -258,43 +260,45 @@ export class DurableAddresses {
   }
 
   /** Stores the durable name of these allocations in the database. For new ones, it also stores the current time. */
-  name(ids: readonly string[], name: string): Result<void> {
-    const unnamed = ids.filter((id) => !this.#names.has(id) || !this.#bound.has(id));
-    const since = unnamed.some((id) => this.#bound.has(id)) ? [] : [new Date().toISOString()];
+  storeName(ids: readonly string[], name: string): Result<void> {
+    const unnamed = ids.filter((id) => !this.#names.has(id) || !this.#bindings.has(id));
+    const since = unnamed.some((id) => this.#bindings.has(id)) ? [] : [new Date().toISOString()];
     const stored = this.#putNames(unnamed, JSON.stringify([name, ...since]));
     if (stored.ok) for (const id of unnamed) this.#names.set(id, name);
-    for (const id of unnamed) if (this.#bound.has(id)) this.#unnamed.add(id);
+    for (const id of unnamed) if (this.#bindings.has(id)) this.#unnamedIds.add(id);
     return stored;
   }
 
   /** Queues a change of a binding for the register. The address of a new binding must be claimed already. */
-  change(kind: DurableChange['kind'], binding: DurableBinding): void {
-    if (kind === 'unbindDurable') this.#endangered.delete(durableId(binding));
+  queueChange(kind: DurableChange['kind'], binding: DurableBinding): void {
+    if (kind === 'unbindDurable') this.#possiblyLost.delete(durableId(binding));
     this.#pending.set(durableId(binding), { ...binding, kind });
   }
 
-  /** Schedules a comparison of an allocation's claims with the register, which the next call of `settle` begins. */
+  /** Schedules a comparison of an allocation's claims with the register, which the next call of `reconcileSlice` begins. */
   recheck(id: string): void {
-    if (!this.#unchecked.has(id)) this.#unchecked.set(id, undefined);
+    if (!this.#toReconcile.has(id)) this.#toReconcile.set(id, undefined);
   }
 
   /** Makes an allocation's claims match the register. False if that fails, such as while a container has the bound address. */
   reconcile(id: string): boolean {
-    const binding = this.#bound.get(id);
-    const [former, label] = this.#endangered.get(id) ?? [];
-    this.#endangered.delete(id);
-    if (former && !isSame(former, binding)) this.#report(former, label, 'is no longer stored');
-    else if (label) this.name([id], nameOfLabel(label));
+    const binding = this.#bindings.get(id);
+    const [former, label] = this.#possiblyLost.get(id) ?? [];
+    this.#possiblyLost.delete(id);
+    if (former && !isSame(former, binding)) this.#reportLost(former, label, 'is no longer stored');
+    else if (label) this.storeName([id], nameOfLabel(label));
     if (binding && this.#vacated.has(binding))
       return dropClaims(this.#context, id, undefined, binding) === undefined;
-    if (dropClaims(this.#context, id, binding, this.#unchecked.get(id)) !== undefined) return false;
+    if (dropClaims(this.#context, id, binding, this.#toReconcile.get(id)) !== undefined)
+      return false;
     if (!binding || ensureClaim(this.#context, binding, this.#label(binding))) return true;
-    if (!this.#contested.has(id)) this.#report(binding, this.#label(binding), 'cannot be claimed');
-    this.#contested.add(id);
+    if (!this.#contestedIds.has(id))
+      this.#reportLost(binding, this.#label(binding), 'cannot be claimed');
+    this.#contestedIds.add(id);
     return false;
   }
 
-  #report(binding: DurableBinding, label: string | undefined, what: string): void {
+  #reportLost(binding: DurableBinding, label: string | undefined, what: string): void {
     this.#context.onLost?.(
       `the durable address ${addressOf(binding)} of ${label ?? 'an unknown name'} ${what}, so another holder may have it. Request it again with "hedgerow addr add", or stop using it`,
     );
@@ -304,36 +308,36 @@ export class DurableAddresses {
    * Does one slice of the work that keeps durable claims and the register in agreement. Returns true if it should be
    * called again at once. Do not call it within a step of the reducer.
    */
-  settle(): boolean {
+  reconcileSlice(): boolean {
     const { state, hasEnded } = this.#context;
     if (hasEnded()) {
       this.#pending.clear();
-      this.stored({ holdings: [] }, false);
+      this.onRegisterStored({ holdings: [] }, false);
     } else if (!mayChangeDurable(state)) return false;
     if (!isWritingDurable(state)) this.#write();
     for (const binding of this.#vacated.advance(this.blocks).flatMap(bindingsOf))
       this.recheck(durableId(binding));
     const done: string[] = [];
-    for (const id of this.#unchecked.keys()) {
-      if (this.claiming.has(id) || this.#pending.has(id) || !this.reconcile(id)) continue;
-      this.#unchecked.delete(id);
+    for (const id of this.#toReconcile.keys()) {
+      if (this.claimingIds.has(id) || this.#pending.has(id) || !this.reconcile(id)) continue;
+      this.#toReconcile.delete(id);
       if (done.push(id) === stepsPerTurn) break;
     }
     // Remove the stored names that have no binding. If that fails, the next start removes them.
-    this.#putNames(done.filter((id) => !this.#bound.has(id) && this.#names.delete(id)));
+    this.#putNames(done.filter((id) => !this.#bindings.has(id) && this.#names.delete(id)));
     return done.length === stepsPerTurn;
   }
 
   /** Submits all changes that were queued since the last register write, as one write. */
   #write(): void {
     const { state, dispatch } = this.#context;
-    if (this.#pending.size + this.#unnamed.size === 0) return;
+    if (this.#pending.size + this.#unnamedIds.size === 0) return;
     const storesNames = this.#context.isInheritable();
     const changes = storesNames ? this.#missingNames() : [];
     for (const [id, change] of this.#pending) {
       const applied = applyDurable(state.register.value.estate, change);
       const isNew = change.kind === 'bindDurable';
-      const isStored = isNew ? this.#bound.has(id) : !isSame(this.#bound.get(id), change);
+      const isStored = isNew ? this.#bindings.has(id) : !isSame(this.#bindings.get(id), change);
       if (applied.ok) changes.push(isNew && storesNames ? this.#withName(change) : change);
       else if (isStored || applied.error.code !== 'nothing') this.#pending.delete(id);
       this.recheck(id);
@@ -349,10 +353,10 @@ export class DurableAddresses {
     const { estate } = this.#context.state.register.value;
     if (estateWeight(estate) >= maxWeightWithNames) return [];
     const changes: DurableChange[] = [];
-    for (const id of this.#unnamed) {
-      const binding = this.#names.has(id) ? this.#bound.get(id) : undefined;
+    for (const id of this.#unnamedIds) {
+      const binding = this.#names.has(id) ? this.#bindings.get(id) : undefined;
       const change = binding && this.#withName({ ...binding, kind: 'nameDurable' });
-      if (!change || !applyDurable(estate, change).ok) this.#unnamed.delete(id);
+      if (!change || !applyDurable(estate, change).ok) this.#unnamedIds.delete(id);
       else if (changes.push(change) === stepsPerTurn) break;
     }
     return changes;
@@ -373,10 +377,21 @@ export class DurableAddresses {
     this.#context.log?.({ code, at: new Date().toISOString(), name, ...row }, `address ${code}`);
   }
 
-  #row(binding: DurableBinding): AddressReport {
+  #addressReport(binding: DurableBinding): AddressReport {
     const [{ pool, block }, pod] = [binding, this.#label(binding)];
-    const by = { network: durableNetwork, container: durableId(binding), interface: onlyInterface };
-    return { address: addressOf(binding), pool, block, ...by, ...(pod && { pod }), durable: true };
+    const holder = {
+      network: durableNetwork,
+      container: durableId(binding),
+      interface: onlyInterface,
+    };
+    return {
+      address: addressOf(binding),
+      pool,
+      block,
+      ...holder,
+      ...(pod && { pod }),
+      durable: true,
+    };
   }
 
   #label(binding: DurableBinding): string | undefined {

@@ -13,17 +13,17 @@ import {
   type BlockOutcome,
   type BlockRef,
   closeStep,
-  failed,
-  isWhole,
-  openAside,
+  createBlock,
+  detectWipe,
+  failedOutcome,
+  hasMarker,
   stateOf,
-  wipedStep,
 } from './blocks.ts';
 
-type Place = Pick<BlockContext, 'files' | 'place'>;
+type RunDirContext = Pick<BlockContext, 'files' | 'place'>;
 
-function addressOf(
-  { files, place }: Place,
+function locationOf(
+  { files, place }: RunDirContext,
   { pool, prefix }: BlockRef,
 ): Parameters<typeof readHandoverOffer>[0] {
   const { family, value } = prefixOf(prefix);
@@ -31,8 +31,8 @@ function addressOf(
 }
 
 /** True if a pod of this VM has the block's address. */
-export function isUsedBy(context: Place, block: BlockRef, vm: string): boolean {
-  const { files, place, pool, address } = addressOf(context, block);
+export function isUsedByVm(context: RunDirContext, block: BlockRef, vm: string): boolean {
+  const { files, place, pool, address } = locationOf(context, block);
   const { attachment } =
     holderAt(files, place, { pool, block: prefixOf(block.prefix), address }) ?? {};
   const pod = attachment && podOf(files, place, attachment);
@@ -44,47 +44,59 @@ export function isUsedBy(context: Place, block: BlockRef, vm: string): boolean {
  * True if the block is closed and intact, and a pod of this VM has its address. The block is checked first, because no
  * other container can get the address once it is closed.
  */
-export function isLentBy(context: BlockContext, block: BlockRef, vm: string): boolean {
+export function isClosedForVm(context: BlockContext, block: BlockRef, vm: string): boolean {
   return (
     stateOf(context, block) === 'draining' &&
-    isWhole(context, block) &&
-    isUsedBy(context, block, vm)
+    hasMarker(context, block) &&
+    isUsedByVm(context, block, vm)
   );
 }
 
 /** Creates a closed block, then offers its address to the VM. A crash in between leaves an empty block that no pod can claim. */
-export function borrowStep(context: BlockContext, block: BlockRef, vm: string): BlockOutcome {
+export function handoverTargetStep(
+  context: BlockContext,
+  block: BlockRef,
+  vm: string,
+): BlockOutcome {
   const outcome =
     stateOf(context, block) === 'absent'
-      ? (wipedStep(context, { ...block, isNew: true }) ?? openAside(context, block, 'draining'))
+      ? (detectWipe(context, { ...block, isNew: true }) ?? createBlock(context, block, 'draining'))
       : closeStep(context, block);
   if (outcome.kind !== 'published' && outcome.kind !== 'closed') return outcome;
-  const error = setHandoverOffer(addressOf(context, block), vm);
-  return error === undefined ? { kind: 'closed' } : failed('offer the address to the VM', error);
+  const error = setHandoverOffer(locationOf(context, block), vm);
+  return error === undefined
+    ? { kind: 'closed' }
+    : failedOutcome('offer the address to the VM', error);
 }
 
 /** Withdraws the offer of the address to the VM. Call it before any other step on an offered block. */
-export function endOffer(context: BlockContext, block: BlockRef): void {
-  setHandoverOffer(addressOf(context, block), undefined);
+export function withdrawOffer(context: BlockContext, block: BlockRef): void {
+  setHandoverOffer(locationOf(context, block), undefined);
 }
 
 /**
  * True if this block was created for a handover and a pod has claimed its address, so it must not be withdrawn. The
  * function first stops offering the address to the VM, so that no pod can claim it after a result of false.
  */
-export function staysBorrowed(context: BlockContext, block: BlockRef | undefined): boolean {
+export function keepOfferIfClaimed(context: BlockContext, block: BlockRef | undefined): boolean {
   if (block?.handover?.role !== 'borrow') return false;
-  const at = addressOf(context, block);
-  setHandoverOffer(at, undefined);
-  if (holderAt(at.files, at.place, { ...at, block: prefixOf(block.prefix) }) === undefined)
+  const location = locationOf(context, block);
+  setHandoverOffer(location, undefined);
+  if (
+    holderAt(location.files, location.place, { ...location, block: prefixOf(block.prefix) }) ===
+    undefined
+  )
     return false;
-  setHandoverOffer(at, block.handover.vm);
+  setHandoverOffer(location, block.handover.vm);
   return true;
 }
 
 /** The handover for which an earlier start created this block, if any. */
-export function borrowedFor(context: BlockContext, block: BlockRef): Pick<BlockRef, 'handover'> {
-  const vm = readHandoverOffer(addressOf(context, block));
+export function readTargetHandover(
+  context: BlockContext,
+  block: BlockRef,
+): Pick<BlockRef, 'handover'> {
+  const vm = readHandoverOffer(locationOf(context, block));
   return vm === undefined ? {} : { handover: { role: 'borrow', vm } };
 }
 
@@ -92,10 +104,10 @@ export function borrowedFor(context: BlockContext, block: BlockRef): Pick<BlockR
  * Finds the VM whose pod waits for the requested address, and removes the link in the run directory that names it. The
  * result is part of the reducer's input `wanted`, and is empty if no VM waits.
  */
-export function vmWaiting(
-  context: Place,
+export function takeWaitingVm(
+  context: RunDirContext,
   { pool, requested }: { readonly pool: string; readonly requested?: string },
 ): { readonly vm?: string } {
-  const vm = requested && takeHandoverRequest(addressOf(context, { pool, prefix: requested }));
+  const vm = requested && takeHandoverRequest(locationOf(context, { pool, prefix: requested }));
   return vm ? { vm } : {};
 }

@@ -90,26 +90,26 @@ export function clearReasons(files: Files, root: string): void {
   });
 }
 
-const beatSeconds = 10;
+const heartbeatSeconds = 10;
 /**
  * The agent writes agent.json at least this many times in half of the hold-down. Plugins stop allocating after that
  * long without a write.
  */
 const beatsPerHalfHoldDown = 4;
 
-/** The readiness of an agent that starts. `own` is what this member's previous agent wrote in this boot. */
-function startingAfter(own: ReturnType<typeof lastOfBoot>): Readiness {
+/** The readiness of an agent that starts. `ownFile` is what this member's previous agent wrote in this boot. */
+function initialReadiness(ownFile: ReturnType<typeof readLastAgentFile>): Readiness {
   return {
     ready: false,
     confirmed: false,
     reasons: [startingReason],
-    pools: onDemandIn(own?.pools),
-    ...(own?.pinned && { pinned: own.pinned }),
+    pools: onDemandPools(ownFile?.pools),
+    ...(ownFile?.pinned && { pinned: ownFile.pinned }),
   };
 }
 
 /**
- * Creates the writer of agent.json, and writes the file as not ready. The writer calls `onStoodStill` if the agent was
+ * Creates the writer of agent.json, and writes the file as not ready. The writer calls `onSuspended` if the agent was
  * suspended for over half of the hold-down, because other members may have its blocks by then.
  */
 export function createHeartbeat(
@@ -117,31 +117,32 @@ export function createHeartbeat(
   root: string,
   identity: HeartbeatIdentity,
   uptimeSeconds: () => number,
-  onStoodStill: () => void = () => {},
+  onSuspended: () => void = () => {},
 ): Heartbeat {
-  const last = lastOfBoot(files, root, identity.bootId);
-  const own = last?.member === identity.member ? last : undefined;
-  let readiness = startingAfter(own);
+  const last = readLastAgentFile(files, root, identity.bootId);
+  const ownFile = last?.member === identity.member ? last : undefined;
+  let readiness = initialReadiness(ownFile);
   // Keep the previous agent's readiness, so that a restart does not mark a working node as not ready.
-  let wasReady = own?.wasReady ?? false;
-  let limit = limitIn(last);
+  let wasReady = ownFile?.wasReady ?? false;
+  let limit = inheritedLimit(last);
   let writtenAt = Number.NEGATIVE_INFINITY;
   /** The time of the last attempt to write agent.json. Even a failed write shows that the agent was not suspended. */
   let triedAt = Number.NEGATIVE_INFINITY;
   const { forgetRestMs } = identity;
-  const boundSeconds = forgetRestMs / 2000 / beatsPerHalfHoldDown;
-  const everySeconds = forgetRestMs === 0 ? beatSeconds : Math.min(beatSeconds, boundSeconds);
+  const maxSeconds = forgetRestMs / 2000 / beatsPerHalfHoldDown;
+  const periodSeconds =
+    forgetRestMs === 0 ? heartbeatSeconds : Math.min(heartbeatSeconds, maxSeconds);
   const place = runPlace(root, identity.bootId);
-  const trial = pacedTrial(() => place && tryWriting(files, place), everySeconds);
+  const checkWritable = throttleWriteCheck(() => place && tryWriting(files, place), periodSeconds);
   let failure: FileError;
 
   function write(): void {
     wasReady ||= readiness.ready;
     const now = uptimeSeconds();
-    const hasStood = triedAt > 0 && forgetRestMs > 0 && now - triedAt > forgetRestMs / 2000;
+    const wasSuspended = triedAt > 0 && forgetRestMs > 0 && now - triedAt > forgetRestMs / 2000;
     triedAt = now;
-    if (hasStood) {
-      onStoodStill();
+    if (wasSuspended) {
+      onSuspended();
       readiness = { ...readiness, confirmed: false };
     }
     const { ready, confirmed, reasons, pools, pinned, isOnPins } = readiness;
@@ -152,20 +153,21 @@ export function createHeartbeat(
     const pins = { ...(pinned && { pinned }), ...(isOnPins && { isOffline: true }) };
     const state = { ready, wasReady, reasons, pools, ...pins };
     const seconds = { uptimeSeconds: now, ...limit };
-    const written = writeAgentFile(files, root, { ...identity, ...state, ...seconds });
-    if (written === undefined) writtenAt = now;
-    failure = written ?? trial(now);
+    const writeError = writeAgentFile(files, root, { ...identity, ...state, ...seconds });
+    if (writeError === undefined) writtenAt = now;
+    failure = writeError ?? checkWritable(now);
   }
   write();
   return {
     set(next) {
-      if (textOf(next) === textOf(readiness)) return;
+      if (readinessText(next) === readinessText(readiness)) return;
       readiness = next;
       write();
     },
     beat() {
       const isMissing = files.lstat(agentPath(root)) === 'ENOENT';
-      if (isMissing || uptimeSeconds() - writtenAt >= dueSeconds(limit, everySeconds)) write();
+      if (isMissing || uptimeSeconds() - writtenAt >= writeIntervalSeconds(limit, periodSeconds))
+        write();
     },
     stop(why) {
       readiness = { ...readiness, ready: false, reasons: [why ?? stoppedReason] };
@@ -174,7 +176,7 @@ export function createHeartbeat(
     hasExpired: () =>
       !readiness.confirmed &&
       readiness.pinned === undefined &&
-      isPast({ forgetRestMs, ...limit }, uptimeSeconds()),
+      isExpired({ forgetRestMs, ...limit }, uptimeSeconds()),
     get failure() {
       return failure;
     },
@@ -185,25 +187,31 @@ export function createHeartbeat(
  * Limits how often the run directory is tested for writing. A test takes about twenty file operations, and a joining
  * node's status changes many times a second. A success is reused for half a heartbeat; a failure is never reused.
  */
-function pacedTrial(run: () => FileError, everySeconds: number): (now: number) => FileError {
-  let passedAt = Number.NEGATIVE_INFINITY;
+function throttleWriteCheck(
+  run: () => FileError,
+  periodSeconds: number,
+): (now: number) => FileError {
+  let lastSuccessSeconds = Number.NEGATIVE_INFINITY;
   return (now) => {
-    if (now - passedAt < everySeconds / 2) return undefined;
+    if (now - lastSuccessSeconds < periodSeconds / 2) return undefined;
     const error = run();
-    if (error === undefined) passedAt = now;
+    if (error === undefined) lastSuccessSeconds = now;
     return error;
   };
 }
 
 /** The fields from which plugins work out how long they may allocate. */
-type Limit = Pick<AgentFile, 'confirmedSeconds'> &
+type AllocationLimit = Pick<AgentFile, 'confirmedSeconds'> &
   Partial<Pick<AgentFile, 'forgetRestMs' | 'isOffline' | 'quorumDeadline'>>;
 
-function isPast({ confirmedSeconds, forgetRestMs = 0 }: Limit, nowSeconds: number): boolean {
+function isExpired(
+  { confirmedSeconds, forgetRestMs = 0 }: AllocationLimit,
+  nowSeconds: number,
+): boolean {
   return forgetRestMs > 0 && (nowSeconds - confirmedSeconds) * 1000 > forgetRestMs / 2;
 }
 
-function textOf(readiness: Readiness): string {
+function readinessText(readiness: Readiness): string {
   return JSON.stringify({ ...readiness, leftMs: readiness.leftMs !== undefined });
 }
 
@@ -211,9 +219,12 @@ function textOf(readiness: Readiness): string {
  * Returns the interval between writes of agent.json, in seconds. The interval shrinks when plugins would soon have to
  * stop allocating for lack of a quorum.
  */
-function dueSeconds({ quorumDeadline, forgetRestMs = 0 }: Limit, everySeconds: number): number {
-  if (quorumDeadline !== 'ahead') return everySeconds;
-  return Math.min(everySeconds, forgetRestMs / 2000 / beatsPerHalfHoldDown);
+function writeIntervalSeconds(
+  { quorumDeadline, forgetRestMs = 0 }: AllocationLimit,
+  periodSeconds: number,
+): number {
+  if (quorumDeadline !== 'ahead') return periodSeconds;
+  return Math.min(periodSeconds, forgetRestMs / 2000 / beatsPerHalfHoldDown);
 }
 
 /**
@@ -227,11 +238,11 @@ const minLeftMs = 4_000;
  * result uses fields of agent.json that plugins of every version obey.
  */
 function withDeadline(
-  limit: Limit,
+  limit: AllocationLimit,
   readiness: Readiness,
   holdDownMs: number,
   nowSeconds: number,
-): Limit {
+): AllocationLimit {
   if (readiness.isIsolated)
     return { confirmedSeconds: 0, forgetRestMs: 1, quorumDeadline: 'passed' };
   const leftMs = readiness.leftMs?.();
@@ -243,13 +254,13 @@ function withDeadline(
 }
 
 /** Lets plugins allocate for `leftMs` more. A `forgetRestMs` of 0 would mean no limit. */
-function offlineLimit(leftMs: number, nowSeconds: number): Limit {
+function offlineLimit(leftMs: number, nowSeconds: number): AllocationLimit {
   if (leftMs < 1) return { confirmedSeconds: 0, forgetRestMs: 1, isOffline: true };
   return { confirmedSeconds: nowSeconds, forgetRestMs: 2 * Math.floor(leftMs), isOffline: true };
 }
 
 /** The file that the previous agent left, if it ran on this boot. */
-function lastOfBoot(files: Files, root: string, bootId: string): AgentFile | undefined {
+function readLastAgentFile(files: Files, root: string, bootId: string): AgentFile | undefined {
   const read = readAgentFile(files, root);
   if (typeof read === 'string' || !read.ok) return undefined;
   return read.value.bootId === bootId ? read.value : undefined;
@@ -259,7 +270,7 @@ function lastOfBoot(files: Files, root: string, bootId: string): AgentFile | und
  * Reduces the pool entries of the previous agent.json to the flag `isOnDemand`, which says that it is normal to have no
  * block of a pool. A node without such a block then stays ready after a restart.
  */
-function onDemandIn(pools: AgentFile['pools'] = {}): AgentFile['pools'] {
+function onDemandPools(pools: AgentFile['pools'] = {}): AgentFile['pools'] {
   const names = Object.keys(pools).filter((name) => pools[name]?.isOnDemand);
   return Object.fromEntries(names.map((name) => [name, { isOnDemand: true }]));
 }
@@ -268,7 +279,7 @@ function onDemandIn(pools: AgentFile['pools'] = {}): AgentFile['pools'] {
  * Returns the time limit on allocation that the previous agent gave plugins. A restart does not prove that the node
  * still owns its blocks, so that limit still applies, even if the previous agent was another member.
  */
-function limitIn(last: AgentFile | undefined): Limit {
+function inheritedLimit(last: AgentFile | undefined): AllocationLimit {
   if (last === undefined) return { confirmedSeconds: 0 };
   const { confirmedSeconds, forgetRestMs, isOffline, quorumDeadline } = last;
   const offline = isOffline === true ? { forgetRestMs, isOffline } : {};

@@ -20,7 +20,7 @@ import { type Namespaces, namespaceState, readObservation } from '../host/leaks/
 import type { DurableAddresses } from './durable.ts';
 
 /** One address in its block. */
-export interface AddressPlace {
+export interface AddressInBlock {
   readonly pool: string;
   readonly block: Prefix;
   readonly address: Address;
@@ -31,14 +31,14 @@ export function holderOf(
   files: Files,
   place: RunPlace,
   namespaces: Namespaces,
-  at: AddressPlace,
+  location: AddressInBlock,
   durable?: DurableAddresses,
 ): AddressHolder | undefined {
-  const found = holderAt(files, place, at);
-  const row = durable?.rowsIn(formatPrefix(at.block)).get(at.address.value);
+  const found = holderAt(files, place, location);
+  const row = durable?.reportsForBlock(formatPrefix(location.block)).get(location.address.value);
   if (row && (found === undefined || found.attachment.containerId === row.container)) {
     const { address, pool, block, ...holder } = row;
-    const since = durable?.since(row.container);
+    const since = durable?.allocatedAt(row.container);
     return { ...holder, claim: found?.claim ?? '', ...(since && { since }), netnsState: 'unknown' };
   }
   if (found === undefined) return undefined;
@@ -65,16 +65,16 @@ export function holderOf(
  * address meanwhile keeps it. Refusals: `free`, `durable`, `io` and `in-use`. The last means that the holder's network
  * namespace exists or cannot be checked, and `isForced` overrides it.
  */
-export function releaseHeld(
+export function releaseAllocation(
   files: Files,
   place: RunPlace,
   namespaces: Namespaces,
-  at: AddressPlace,
+  location: AddressInBlock,
   isForced: boolean,
   durable?: DurableAddresses,
 ): Result<ReleaseReport> {
-  const address = formatAddress(at.address);
-  const holder = holderOf(files, place, namespaces, at, durable);
+  const address = formatAddress(location.address);
+  const holder = holderOf(files, place, namespaces, location, durable);
   if (holder === undefined) {
     return refuse('free', `${address} is not allocated on this host; nothing was changed.`);
   }
@@ -85,25 +85,29 @@ export function releaseHeld(
     );
   const { network, container: containerId, interface: ifname } = holder;
   const attachment = { network, containerId, ifname };
-  if (!isForced && holder.netnsState !== 'gone') return inUse(address, attachment, holder);
-  const record = { pool: at.pool, block: at.block, candidates: [at.address] };
+  if (!isForced && holder.netnsState !== 'gone') return refuseInUse(address, attachment, holder);
+  const record = { pool: location.pool, block: location.block, candidates: [location.address] };
   const error = undoClaim(files, place, attachment, holder.claim, { record });
   removeAttachment(files, place, attachment);
-  if (error === undefined) return ok({ address, pool: at.pool, holder });
+  if (error === undefined) return ok({ address, pool: location.pool, holder });
   return refuse(
     'io',
     `Cannot access the run directory (${error}); ${address} may still be allocated.`,
   );
 }
 
-function inUse(address: string, attachment: Attachment, holder: AddressHolder): Result<never> {
-  const by = `${address} is allocated to ${calledText(attachment, holder.pod)}`;
+function refuseInUse(
+  address: string,
+  attachment: Attachment,
+  holder: AddressHolder,
+): Result<never> {
+  const holderText = `${address} is allocated to ${calledText(attachment, holder.pod)}`;
   const why =
     holder.netnsState === 'present'
       ? `its network namespace ${holder.netns} exists, so it may be in use`
       : `it is unknown whether it is in use (namespace: ${holder.netns ?? 'not known'})`;
   return refuse(
     'in-use',
-    `${by}, and ${why}. Releasing it could duplicate a live address. Remove the container, or add \`force\` if you are sure that it is unused.`,
+    `${holderText}, and ${why}. Releasing it could duplicate a live address. Remove the container, or add \`force\` if you are sure that it is unused.`,
   );
 }

@@ -1,7 +1,16 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { block, notes, pods, setUp, start, take, takeEvents, tearDown } from './testRun.ts';
+import {
+  block,
+  claimAddress,
+  notes,
+  poolDir,
+  setUp,
+  start,
+  takeEvents,
+  tearDown,
+} from './testRun.ts';
 
 beforeEach(setUp);
 afterEach(tearDown);
@@ -9,32 +18,32 @@ afterEach(tearDown);
 test('a block that was closed opens again with the addresses that it has, also after a restart', async () => {
   const run = start();
   run.publish(block);
-  take('10.0.1.5');
+  claimAddress('10.0.1.5');
   run.close(block);
-  expect(existsSync(join(pods, 'draining/10.0.1.0_26/10.0.1.5'))).toBe(true);
+  expect(existsSync(join(poolDir, 'draining/10.0.1.0_26/10.0.1.5'))).toBe(true);
   run.reopen(block);
-  expect(existsSync(join(pods, 'blocks/10.0.1.0_26/10.0.1.5'))).toBe(true);
+  expect(existsSync(join(poolDir, 'blocks/10.0.1.0_26/10.0.1.5'))).toBe(true);
   run.close(block);
   run.stop();
   const next = start();
   next.publish(block);
-  expect(existsSync(join(pods, 'blocks/10.0.1.0_26'))).toBe(false);
+  expect(existsSync(join(poolDir, 'blocks/10.0.1.0_26'))).toBe(false);
   notes.full = true;
   next.reopen(block);
-  expect(existsSync(join(pods, 'blocks/10.0.1.0_26'))).toBe(false);
+  expect(existsSync(join(poolDir, 'blocks/10.0.1.0_26'))).toBe(false);
   notes.full = false;
   next.poll();
-  expect(existsSync(join(pods, 'blocks/10.0.1.0_26/10.0.1.5'))).toBe(true);
+  expect(existsSync(join(poolDir, 'blocks/10.0.1.0_26/10.0.1.5'))).toBe(true);
   expect((await takeEvents()).at(-1)).toEqual({
     type: 'usage',
     blocks: [{ ...block, used: 1, isOpen: true }],
   });
   next.withdraw(block);
   next.reopen(block);
-  expect(existsSync(join(pods, 'blocks/10.0.1.0_26/10.0.1.5'))).toBe(true);
+  expect(existsSync(join(poolDir, 'blocks/10.0.1.0_26/10.0.1.5'))).toBe(true);
 });
 
-const isOpen = (): boolean => existsSync(join(pods, 'blocks/10.0.1.0_26'));
+const isOpen = (): boolean => existsSync(join(poolDir, 'blocks/10.0.1.0_26'));
 
 test.each(['close', 'withdraw'] as const)(
   'a deferred opening of a block is cancelled by a later %s',

@@ -9,23 +9,30 @@ import {
   type BlockOutcome,
   type BlockRef,
   closeStep,
-  failed,
-  isWhole,
-  noted,
+  failedOutcome,
+  hasMarker,
   publishStep,
+  recordPhase,
   stateOf,
   withdrawStep,
 } from './blocks.ts';
 import {
-  borrowedFor,
-  borrowStep,
-  endOffer,
-  isLentBy,
-  isUsedBy,
-  staysBorrowed,
+  handoverTargetStep,
+  isClosedForVm,
+  isUsedByVm,
+  keepOfferIfClaimed,
+  readTargetHandover,
+  withdrawOffer,
 } from './handover.ts';
 import { BlockRequests, keyOf } from './requests.ts';
-import { allBlocks, isOpen, type Lying, reportOf, seenBlocks, usageTeller } from './usage.ts';
+import {
+  allBlocks,
+  createUsageReporter,
+  isOpen,
+  type ObservedBlock,
+  readableBlocks,
+  reportOf,
+} from './usage.ts';
 
 /** The keeper's reports to the reducer. */
 export type KeeperEvent = Extract<
@@ -39,7 +46,7 @@ export interface BlockKeeper {
    * Lists and starts tracking all blocks in the run directory, including those of earlier members and unknown pools.
    * Call it once, first. Refuses if any part is unreadable, because untracked blocks would stay open.
    */
-  find(): Result<readonly BlockUsage[]>;
+  discover(): Result<readonly BlockUsage[]>;
   publish(block: BlockRef): void;
   /** Opens a closed block again, with its existing allocations. */
   reopen(block: BlockRef): void;
@@ -55,17 +62,17 @@ export interface BlockKeeper {
   close(block: BlockRef): void;
   withdraw(block: BlockRef): void;
   /** The blocks that the keeper tracks. */
-  known(): readonly BlockRef[];
+  trackedBlocks(): readonly BlockRef[];
   /** Call it once the acceptance of these blocks' loss is stored. Withdraws them, so that they can be opened afresh. */
   lossAccepted(lost: readonly BlockRef[]): void;
   poll(): void;
   problems(): readonly Diagnostic[];
 }
 
-type Goal = 'publish' | 'reopen' | 'close' | 'withdraw';
+type BlockGoal = 'publish' | 'reopen' | 'close' | 'withdraw';
 
 interface TrackedBlock extends BlockRef {
-  goal: Goal;
+  goal: BlockGoal;
   /**
    * The result of the last step towards the goal. It is `found` if the block existed when the agent started, and the
    * reducer has not set a goal for it yet.
@@ -79,24 +86,24 @@ export function createBlockKeeper(
   onEvent: (event: KeeperEvent) => void,
 ): BlockKeeper {
   const requests = new BlockRequests();
-  const emit = numbering(requests, onEvent);
-  const { blocks, aim, advance, find, poll } = createGoals(context, emit);
+  const emit = withRequestNumbers(requests, onEvent);
+  const { blocks, setGoal, advance, discover, poll } = createGoalTracker(context, emit);
   function withdraw(block: BlockRef): void {
-    if (!isInUse(context, blocks.get(keyOf(block)))) return aim('withdraw', block);
+    if (!isInUse(context, blocks.get(keyOf(block)))) return setGoal('withdraw', block);
     poll();
     emit({ type: 'published', pool: block.pool, prefix: block.prefix });
   }
   return {
-    find,
-    known: () => [...blocks.values()],
+    discover,
+    trackedBlocks: () => [...blocks.values()],
     lossAccepted(lost) {
       emit({ type: 'lossAccepted' });
-      for (const each of lost) advance(keyOf(each), onItsWayOut(requests.begin(each)));
+      for (const each of lost) advance(keyOf(each), withWithdrawGoal(requests.begin(each)));
     },
-    publish: (block) => aim('publish', requests.begin(block)),
-    reopen: (block) => aim('reopen', requests.begin(block)),
-    defer: (goal, block) => requests.defer(block, (due) => aim(goal, requests.begin(due))),
-    close: (block) => closeOrLend(context, requests.begin(block), emit, aim),
+    publish: (block) => setGoal('publish', requests.begin(block)),
+    reopen: (block) => setGoal('reopen', requests.begin(block)),
+    defer: (goal, block) => requests.defer(block, (due) => setGoal(goal, requests.begin(due))),
+    close: (block) => closeOrHandOver(context, requests.begin(block), emit, setGoal),
     withdraw: (block) => withdraw(requests.begin(block)),
     poll,
     problems: () => [...blocks.values()].flatMap(problemOf),
@@ -104,21 +111,21 @@ export function createBlockKeeper(
 }
 
 /** The goal of each block, and the steps towards it. */
-interface Goals extends Pick<BlockKeeper, 'find' | 'poll'> {
+interface GoalTracker extends Pick<BlockKeeper, 'discover' | 'poll'> {
   readonly blocks: ReadonlyMap<string, TrackedBlock>;
-  aim(goal: Goal, block: BlockRef): void;
+  setGoal(goal: BlockGoal, block: BlockRef): void;
   advance(key: string, block: TrackedBlock): void;
 }
 
-function createGoals(context: BlockContext, emit: (event: KeeperEvent) => void): Goals {
+function createGoalTracker(context: BlockContext, emit: (event: KeeperEvent) => void): GoalTracker {
   const blocks = new Map<string, TrackedBlock>();
   /**
    * The blocks that this process reported as withdrawn. Publishing one creates it anew instead of resuming its removal.
    */
   const withdrawn = new Set<string>();
-  const reportUsage = usageTeller((all) => emit({ type: 'usage', blocks: all }));
+  const reportUsage = createUsageReporter((all) => emit({ type: 'usage', blocks: all }));
 
-  function aim(goal: Goal, block: BlockRef): void {
+  function setGoal(goal: BlockGoal, block: BlockRef): void {
     const key = keyOf(block);
     const tracked = blocks.get(key);
     // Ignore the new goal if the block was wiped or is being withdrawn. For a wiped block, report the wipe again.
@@ -127,10 +134,12 @@ function createGoals(context: BlockContext, emit: (event: KeeperEvent) => void):
     advance(key, { ...block, goal, outcome: { kind: 'waiting', reason: '' } });
   }
   function advance(key: string, block: TrackedBlock): void {
-    if (blocks.get(key)?.handover?.role === 'borrow' && !block.handover) endOffer(context, block);
+    if (blocks.get(key)?.handover?.role === 'borrow' && !block.handover)
+      withdrawOffer(context, block);
     block.outcome = step(context, block, withdrawn.has(key));
     blocks.set(key, block);
-    if (isDoubtful(context, block, withdrawn.has(key))) emitOutcome(emit, block, inDoubt);
+    if (isWithdrawalInDoubt(context, block, withdrawn.has(key)))
+      emitOutcome(emit, block, journalLostOutcome);
     emitOutcome(emit, block, block.outcome);
     const { kind } = block.outcome;
     if (kind === 'withdrawn' && blocks.delete(key)) withdrawn.add(key);
@@ -143,39 +152,41 @@ function createGoals(context: BlockContext, emit: (event: KeeperEvent) => void):
   function checkBlock(
     key: string,
     block: TrackedBlock,
-    seen: Lying | undefined,
+    observed: ObservedBlock | undefined,
   ): readonly BlockUsage[] {
     const { kind } = block.outcome;
     // A block left by an earlier agent has no goal from the reducer yet, so act only if it has lost its marker.
-    const isFound = kind === 'found' && seen?.isMarked !== false;
-    const isSound = seen?.isMarked === true || kind === 'wiped' || isFound;
-    const isSettled = kind !== 'waiting' && isSound;
+    const isFound = kind === 'found' && observed?.isMarked !== false;
+    const isIntact = observed?.isMarked === true || kind === 'wiped' || isFound;
+    const isSettled = kind !== 'waiting' && isIntact;
     if (!isSettled) advance(key, block);
-    // If `advance` has just run, `seen` is outdated, so use the block's new outcome to tell whether it is open.
-    return seen
-      ? [reportOf(seen, isSettled ? isOpen(seen) : block.outcome.kind === 'published')]
+    // If `advance` has just run, `observed` is outdated, so use the block's new outcome to tell whether it is open.
+    return observed
+      ? [reportOf(observed, isSettled ? isOpen(observed) : block.outcome.kind === 'published')]
       : [];
   }
-  function find(): Result<readonly BlockUsage[]> {
-    const there = allBlocks(context);
-    if (!there.ok) return there;
-    for (const each of there.value) {
-      blocks.set(keyOf(each), asFound(context, each));
-      if (isHalfClosed(context, each)) aim('close', each);
+  function discover(): Result<readonly BlockUsage[]> {
+    const existing = allBlocks(context);
+    if (!existing.ok) return existing;
+    for (const each of existing.value) {
+      blocks.set(keyOf(each), trackFoundBlock(context, each));
+      if (isHalfClosed(context, each)) setGoal('close', each);
     }
-    return ok(there.value.map((each) => usageOf(context, each)));
+    return ok(existing.value.map((each) => usageOf(context, each)));
   }
   function poll(): void {
-    const seen = seenBlocks(context);
-    const unknown = [...seen.values()].filter((each) => isOpen(each) && !blocks.has(keyOf(each)));
-    const known = [...blocks].flatMap(([key, block]) => checkBlock(key, block, seen.get(key)));
+    const observed = readableBlocks(context);
+    const unknown = [...observed.values()].filter(
+      (each) => isOpen(each) && !blocks.has(keyOf(each)),
+    );
+    const known = [...blocks].flatMap(([key, block]) => checkBlock(key, block, observed.get(key)));
     reportUsage([...known, ...unknown.map((each) => reportOf(each, true))]);
   }
-  return { blocks, aim, advance, find, poll };
+  return { blocks, setGoal, advance, discover, poll };
 }
 
 /** Tags each event about a block with the number of the reducer's request that it answers. */
-function numbering(
+function withRequestNumbers(
   requests: BlockRequests,
   emit: (event: KeeperEvent) => void,
 ): (event: KeeperEvent) => void {
@@ -186,41 +197,45 @@ function numbering(
   };
 }
 
-function closeOrLend(
+function closeOrHandOver(
   context: BlockContext,
   block: BlockRef,
   emit: (event: KeeperEvent) => void,
-  aim: (goal: Goal, block: BlockRef) => void,
+  setGoal: (goal: BlockGoal, block: BlockRef) => void,
 ): void {
   const { pool, prefix, handover } = block;
-  if (handover?.role !== 'lend') return aim('close', block);
-  if (isUsedBy(context, block, handover.vm)) aim('close', block);
-  emit({ type: 'lent', pool, prefix, isUsedByVm: isLentBy(context, block, handover.vm) });
+  if (handover?.role !== 'lend') return setGoal('close', block);
+  if (isUsedByVm(context, block, handover.vm)) setGoal('close', block);
+  emit({ type: 'lent', pool, prefix, isUsedByVm: isClosedForVm(context, block, handover.vm) });
 }
 
-function asFound(context: BlockContext, { pool, prefix }: Lying): TrackedBlock {
-  const borrowed = borrowedFor(context, { pool, prefix });
-  return { pool, prefix, ...borrowed, goal: 'close', outcome: { kind: 'found' } };
+function trackFoundBlock(context: BlockContext, { pool, prefix }: ObservedBlock): TrackedBlock {
+  const handoverFields = readTargetHandover(context, { pool, prefix });
+  return { pool, prefix, ...handoverFields, goal: 'close', outcome: { kind: 'found' } };
 }
 
-function usageOf(context: BlockContext, { pool, prefix, used }: Lying): BlockUsage {
-  const { handover } = borrowedFor(context, { pool, prefix });
+function usageOf(context: BlockContext, { pool, prefix, used }: ObservedBlock): BlockUsage {
+  const { handover } = readTargetHandover(context, { pool, prefix });
   return { pool, prefix, used, ...(handover && { isBorrowed: true }) };
 }
 
-const inDoubt = { kind: 'wiped', lost: 'notes' } as const;
+const journalLostOutcome = { kind: 'wiped', lost: 'notes' } as const;
 
 /**
  * True if a block should open, but was withdrawn because of its phase in the block journal, after a wipe of the run
  * directory. That phase may be outdated: the database may have been rolled back to before the block was last opened.
  * The caller reports the wipe before the withdrawal, so that the block does not return to the reserve.
  */
-function isDoubtful({ notes }: BlockContext, block: TrackedBlock, wasWithdrawn: boolean): boolean {
-  const isToOpen = block.goal === 'publish' || block.goal === 'reopen';
-  return block.outcome.kind === 'withdrawn' && isToOpen && !wasWithdrawn && notes.isDirectoryLost;
+function isWithdrawalInDoubt(
+  { notes }: BlockContext,
+  block: TrackedBlock,
+  wasWithdrawn: boolean,
+): boolean {
+  const shouldOpen = block.goal === 'publish' || block.goal === 'reopen';
+  return block.outcome.kind === 'withdrawn' && shouldOpen && !wasWithdrawn && notes.isDirectoryLost;
 }
 
-function onItsWayOut({ pool, prefix }: BlockRef): TrackedBlock {
+function withWithdrawGoal({ pool, prefix }: BlockRef): TrackedBlock {
   return { pool, prefix, goal: 'withdraw', outcome: { kind: 'waiting', reason: '' } };
 }
 
@@ -244,7 +259,8 @@ function emitOutcome(
 
 function step(context: BlockContext, block: TrackedBlock, wasWithdrawn: boolean): BlockOutcome {
   if (block.goal === 'withdraw') return withdrawStep(context, block);
-  if (block.handover?.role === 'borrow') return borrowStep(context, block, block.handover.vm);
+  if (block.handover?.role === 'borrow')
+    return handoverTargetStep(context, block, block.handover.vm);
   if (block.goal === 'close') return closeStep(context, block);
   if (block.goal === 'publish') return publishStep(context, block, wasWithdrawn);
   // Pass false for `withdrawnBefore`, because only `publish` may create a withdrawn block again.
@@ -252,7 +268,7 @@ function step(context: BlockContext, block: TrackedBlock, wasWithdrawn: boolean)
 }
 
 /** True if an earlier agent was killed while closing the block: its note says so, but it is still in blocks/. */
-function isHalfClosed({ notes }: BlockContext, { pool, prefix, area }: Lying): boolean {
+function isHalfClosed({ notes }: BlockContext, { pool, prefix, area }: ObservedBlock): boolean {
   return area === 'blocks' && (notes.get(pool, prefix) ?? 'open') !== 'open';
 }
 
@@ -271,11 +287,11 @@ function problemOf({ pool, prefix, goal, outcome }: TrackedBlock): readonly Diag
  * withdrawal because of an outdated usage report.
  */
 function isInUse(context: BlockContext, tracked: TrackedBlock | undefined): boolean {
-  if (tracked?.outcome.kind !== 'wiped' && staysBorrowed(context, tracked)) return true;
+  if (tracked?.outcome.kind !== 'wiped' && keepOfferIfClaimed(context, tracked)) return true;
   if (tracked?.outcome.kind !== 'published') return false;
   const { pool, prefix } = tracked;
-  const seen = blockUsage(context.files, context.place, pool, prefixOf(prefix));
-  return typeof seen !== 'string' && seen.some(({ used }) => used > 0);
+  const observed = blockUsage(context.files, context.place, pool, prefixOf(prefix));
+  return typeof observed !== 'string' && observed.some(({ used }) => used > 0);
 }
 
 /**
@@ -285,12 +301,14 @@ function isInUse(context: BlockContext, tracked: TrackedBlock | undefined): bool
  */
 function reopenStep(context: BlockContext, block: BlockRef): BlockOutcome | undefined {
   const { files, place, notes } = context;
-  const isBack = stateOf(context, block) === 'draining' && isWhole(context, block);
-  if (!isBack || notes.get(block.pool, block.prefix) === 'removed') return undefined;
+  const canReopen = stateOf(context, block) === 'draining' && hasMarker(context, block);
+  if (!canReopen || notes.get(block.pool, block.prefix) === 'removed') return undefined;
   if (context.restore?.(block) === false)
     return { kind: 'waiting', reason: 'cannot claim its durable addresses' };
-  const unwritten = noted(context, block, 'open');
-  if (unwritten !== undefined) return unwritten;
-  const moved = undrainBlock(files, place, block.pool, prefixOf(block.prefix));
-  return moved === undefined ? { kind: 'published' } : failed('open the block again', moved);
+  const journalFailure = recordPhase(context, block, 'open');
+  if (journalFailure !== undefined) return journalFailure;
+  const moveError = undrainBlock(files, place, block.pool, prefixOf(block.prefix));
+  return moveError === undefined
+    ? { kind: 'published' }
+    : failedOutcome('open the block again', moveError);
 }

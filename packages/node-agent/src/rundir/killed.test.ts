@@ -6,17 +6,17 @@ import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import type { RunDirectory } from './runDirectory.ts';
 import {
   block,
+  claimAddress,
   notes,
-  open,
-  pods,
+  openRunDirs,
+  poolDir,
   published,
   runDir,
+  runUntilCrash,
   setUp,
   start,
-  take,
   takeEvents,
   tearDown,
-  until,
   wiped,
   withdrawn,
 } from './testRun.ts';
@@ -26,16 +26,16 @@ afterEach(tearDown);
 
 test('an agent that is killed at any write while it closes all blocks finishes closing them after a restart', () => {
   const closeAll = (run: RunDirectory): void => {
-    for (const each of must(run.found())) run.close(each);
+    for (const each of must(run.discoverBlocks())) run.close(each);
   };
   for (let changes = 0, isDone = false; !isDone; changes++) {
     start().publish(block);
-    take('10.0.1.5');
-    open.pop()?.stop();
-    isDone = until(changes, closeAll);
+    claimAddress('10.0.1.5');
+    openRunDirs.pop()?.stop();
+    isDone = runUntilCrash(changes, closeAll);
     closeAll(start());
-    expect(existsSync(join(pods, 'blocks/10.0.1.0_26'))).toBe(false);
-    expect(existsSync(join(pods, 'draining/10.0.1.0_26/10.0.1.5'))).toBe(true);
+    expect(existsSync(join(poolDir, 'blocks/10.0.1.0_26'))).toBe(false);
+    expect(existsSync(join(poolDir, 'draining/10.0.1.0_26/10.0.1.5'))).toBe(true);
     tearDown();
     setUp();
   }
@@ -47,11 +47,11 @@ describe('after the agent is killed at any write', () => {
     for (let changes = 0; !survived; changes++) {
       rmSync(runDir, { recursive: true, force: true });
       notes.entries.clear();
-      survived = until(changes, (run) => run.publish(block));
+      survived = runUntilCrash(changes, (run) => run.publish(block));
       await takeEvents();
       start().publish(block);
       expect(await takeEvents()).toEqual([published]);
-      open.pop()?.stop();
+      openRunDirs.pop()?.stop();
     }
   });
 
@@ -61,8 +61,8 @@ describe('after the agent is killed at any write', () => {
       rmSync(runDir, { recursive: true, force: true });
       notes.entries.clear();
       start().publish(block);
-      open.pop()?.stop();
-      survived = until(changes, (run) => run.withdraw(block));
+      openRunDirs.pop()?.stop();
+      survived = runUntilCrash(changes, (run) => run.withdraw(block));
       await takeEvents();
       const run = start();
       run.withdraw(block);
@@ -87,10 +87,10 @@ describe('after the agent is killed at any write and its database is rolled back
         const states = [copy()];
         if (goal === 'withdraw') {
           start().publish(block);
-          open.pop()?.stop();
+          openRunDirs.pop()?.stop();
           states.push(copy());
         }
-        isOver = until(changes, (run) => run[goal](block));
+        isOver = runUntilCrash(changes, (run) => run[goal](block));
         for (const state of states) {
           await takeEvents();
           notes.entries.clear();

@@ -22,7 +22,7 @@ import { type FoundWish, ticketsPath } from '@hedgerow/core/internal/noSpace';
 import type { Pool } from '@hedgerow/core/pool';
 import type { BlockContext } from './blocks.ts';
 import { prepareRoot } from './prepareRoot.ts';
-import { type WantedWatch, watchWanted } from './wantedWatch.ts';
+import { type RequestWatch, watchBlockRequests } from './wantedWatch.ts';
 
 /** The location of the run directory, and the pools to create in it. */
 export interface Layout {
@@ -38,16 +38,16 @@ export interface Layout {
  * Creates the missing directories and pool files, and is safe to repeat. Refuses with `run-directory` if that fails, or
  * if an incompatible version has used the directory.
  */
-export function layOut({ files, root, place, pools, restMs }: Layout): Result<true> {
+export function createLayout({ files, root, place, pools, restMs }: Layout): Result<true> {
   const prepared = prepareRoot(files, root);
   if (!prepared.ok) return prepared;
-  const other = otherLayout(files, place);
-  if (other !== undefined) return refuse('run-directory', other);
+  const conflict = findLayoutConflict(files, place);
+  if (conflict !== undefined) return refuse('run-directory', conflict);
   let error = openPlace(files, place);
   // Ignore a failure here: without the directory for tickets, plugins poll instead.
   files.mkdir(ticketsPath(place));
   for (const pool of pools) error ??= publishPool(files, place, pool, restMs);
-  error ??= closePools(files, place, pools);
+  error ??= removeStalePoolFiles(files, place, pools);
   if (error === undefined) return ok(true);
   return refuse('run-directory', `Cannot write to the run directory ${root}: ${error}.`);
 }
@@ -56,11 +56,11 @@ export function layOut({ files, root, place, pools, restMs }: Layout): Result<tr
  * Removes the files of pools that an earlier member of this machine had, and this cluster lacks. Plugins then allocate
  * nothing from them, while existing containers keep their addresses and can still be deleted.
  */
-function closePools(files: Files, place: RunPlace, pools: readonly Pool[]): FileError {
-  const there = listPools(files, place);
-  if (typeof there === 'string') return there;
-  const ours = new Set(pools.map(({ name }) => name));
-  for (const pool of there.filter((name) => !ours.has(name))) {
+function removeStalePoolFiles(files: Files, place: RunPlace, pools: readonly Pool[]): FileError {
+  const existing = listPools(files, place);
+  if (typeof existing === 'string') return existing;
+  const clusterPools = new Set(pools.map(({ name }) => name));
+  for (const pool of existing.filter((name) => !clusterPools.has(name))) {
     const error = files.unlink(poolFilePath(place, pool));
     if (error !== undefined && error !== 'ENOENT') return error;
   }
@@ -68,22 +68,23 @@ function closePools(files: Files, place: RunPlace, pools: readonly Pool[]): File
 }
 
 /** The refusal message if a version with an incompatible layout has used the run directory on this boot. */
-function otherLayout(files: Files, place: RunPlace): string | undefined {
+function findLayoutConflict(files: Files, place: RunPlace): string | undefined {
   const pools = listPools(files, place);
   for (const pool of typeof pools === 'string' ? [] : pools) {
     const read = files.readText(poolFilePath(place, pool), maxPoolFileBytes);
     const parsed = typeof read === 'string' ? undefined : parsePoolFile(read.text);
     if (parsed?.ok !== false || parsed.error.code !== 'other-layout') continue;
-    const meaning = 'containers started since boot have addresses that this version would not see';
+    const consequence =
+      'containers started since boot have addresses that this version would not see';
     const advice =
       'Stop all containers of this host and reboot it, or run that version again. For layout 1, `hedgerow import 623671a` on the old state directory keeps the containers.';
-    return `In the run directory ${place.boot}, ${parsed.error.message}; ${meaning}. ${advice}`;
+    return `In the run directory ${place.boot}, ${parsed.error.message}; ${consequence}. ${advice}`;
   }
   return undefined;
 }
 
 /** False if a shared directory or a pool's file is missing. */
-function isLaidOut({ files, place, pools }: Layout): boolean {
+function isLayoutComplete({ files, place, pools }: Layout): boolean {
   const paths = pools.map((pool) => poolFilePath(place, pool.name));
   return [wantedPath(place), ticketsPath(place), attachmentsPath(place), ...paths].every(
     (path) => files.lstat(path) !== 'ENOENT',
@@ -91,7 +92,7 @@ function isLaidOut({ files, place, pools }: Layout): boolean {
 }
 
 /** Watches the plugins' requests for space, and updates the pool files. */
-interface LaidOut extends WantedWatch {
+interface LayoutWatch extends RequestWatch {
   /** Writes the pool files for plugins. Returns false if that fails, and each `check` then tries again. */
   setPools(pools: readonly Pool[]): boolean;
 }
@@ -101,26 +102,31 @@ interface LaidOut extends WantedWatch {
  * and pool files, so that plugins can report what is wrong. It never recreates blocks. Each call of `check` retries
  * failed writes.
  */
-export function keepLaidOut(
-  first: Layout,
+export function maintainLayout(
+  initial: Layout,
   { poolCooldowns }: BlockContext,
   waiters: { check(requests: readonly FoundWish[]): void; wakeAll(): void },
-  onNames?: () => void,
-): LaidOut {
-  let layout = first;
+  onNamesChanged?: () => void,
+): LayoutWatch {
+  let layout = initial;
   let isWritten = true;
   const updateCooldowns = (): void => {
     for (const { name, restMs = layout.restMs } of layout.pools) poolCooldowns.set(name, restMs);
   };
-  const start = (): WantedWatch =>
-    watchWanted(layout.files, layout.place, (requests) => waiters.check(requests), onNames);
+  const start = (): RequestWatch =>
+    watchBlockRequests(
+      layout.files,
+      layout.place,
+      (requests) => waiters.check(requests),
+      onNamesChanged,
+    );
   updateCooldowns();
   let watch = start();
   return {
     check() {
-      if (!isWritten) isWritten = layOut(layout).ok;
-      if (isLaidOut(layout)) return watch.check();
-      if (!layOut(layout).ok) return;
+      if (!isWritten) isWritten = createLayout(layout).ok;
+      if (isLayoutComplete(layout)) return watch.check();
+      if (!createLayout(layout).ok) return;
       watch.stop();
       watch = start();
     },
@@ -128,7 +134,7 @@ export function keepLaidOut(
       if (isDeepStrictEqual(pools, layout.pools) && isWritten) return true;
       layout = { ...layout, pools };
       updateCooldowns();
-      isWritten = layOut(layout).ok;
+      isWritten = createLayout(layout).ok;
       waiters.wakeAll();
       return isWritten;
     },

@@ -9,18 +9,18 @@ import type { RunDirectory } from './runDirectory.ts';
 import {
   block,
   bootId,
-  free,
+  claimAddress,
   notes,
-  open,
-  pods,
+  openRunDirs,
+  poolDir,
   published,
+  releaseAddress,
   runDir,
+  runUntilCrash,
   setUp,
   start,
-  take,
   takeEvents,
   tearDown,
-  until,
   wiped,
   withdrawn,
 } from './testRun.ts';
@@ -35,8 +35,8 @@ const later = { wallMs: (): number => Date.now() + 3_600_000 };
 /** Allocates an address of the block, stops the agent, and wipes the whole run directory. */
 async function wipeAll(): Promise<void> {
   start().publish(block);
-  take('10.0.1.5');
-  open.pop()?.stop();
+  claimAddress('10.0.1.5');
+  openRunDirs.pop()?.stop();
   await takeEvents();
   rmSync(join(runDir, bootId), { recursive: true });
 }
@@ -78,7 +78,7 @@ test('a second wipe is detected after an operator has accepted the first', async
   must(await run.loss.accept());
   run.publish(block);
   await takeEvents();
-  take('10.0.1.5');
+  claimAddress('10.0.1.5');
   rmSync(join(runDir, bootId), { recursive: true });
   run.publish(other);
   run.poll();
@@ -90,17 +90,17 @@ test('a second wipe is detected after an operator has accepted the first', async
 
 test('after an accepted loss, a partly wiped block is withdrawn once its remaining addresses are released', async () => {
   start().publish(block);
-  take('10.0.1.5');
-  open.pop()?.stop();
-  rmSync(join(pods, 'marks/10.0.1.0_26'));
+  claimAddress('10.0.1.5');
+  openRunDirs.pop()?.stop();
+  rmSync(join(poolDir, 'marks/10.0.1.0_26'));
   const run = start(later);
   run.publish(block);
   expect(await takeEvents()).toContainEqual(wiped);
   must(await run.loss.accept());
   run.poll();
   expect(await takeEvents()).not.toContainEqual(withdrawn);
-  expect(existsSync(join(pods, 'draining/10.0.1.0_26/10.0.1.5'))).toBe(true);
-  free('10.0.1.5', 'draining');
+  expect(existsSync(join(poolDir, 'draining/10.0.1.0_26/10.0.1.5'))).toBe(true);
+  releaseAddress('10.0.1.5', 'draining');
   run.poll();
   expect(await takeEvents()).toContainEqual(withdrawn);
 });
@@ -109,13 +109,13 @@ describe('addresses whose attachment records were deleted', () => {
   const stray = { pool: 'default', prefix: '10.0.1.5/32', lost: 'record' };
   function removeRecords(): RunDirectory {
     start().publish(block);
-    take('10.0.1.5');
+    claimAddress('10.0.1.5');
     rmSync(join(runDir, bootId, 'attachments'), { recursive: true });
     mkdirSync(join(runDir, bootId, 'attachments'));
-    open.pop()?.stop();
+    openRunDirs.pop()?.stop();
     return start();
   }
-  const isTaken = (): boolean => existsSync(join(pods, 'blocks/10.0.1.0_26/10.0.1.5'));
+  const isTaken = (): boolean => existsSync(join(poolDir, 'blocks/10.0.1.0_26/10.0.1.5'));
 
   test('are released when an operator accepts the loss, and their block stays open', async () => {
     const run = removeRecords();
@@ -175,9 +175,9 @@ describe('accepting a wipe is refused', () => {
 
   test('while an attachment in a lost block still has its namespace', async () => {
     start().publish(block);
-    take('10.0.1.5');
-    open.pop()?.stop();
-    rmSync(pods, { recursive: true });
+    claimAddress('10.0.1.5');
+    openRunDirs.pop()?.stop();
+    rmSync(poolDir, { recursive: true });
     const run = start({ namespaces: { ...machineNamespaces, inodeAt: () => '4026531840' } });
     const refused = await run.loss.accept();
     expect(JSON.stringify(refused)).toContain('pods/c1:eth0, whose network namespace');
@@ -215,11 +215,11 @@ describe('after the agent is killed at any write while it accepts a wipe', () =>
         if (what === 'links') {
           notes.entries.clear();
           start().publish(block);
-          open.pop()?.stop();
+          openRunDirs.pop()?.stop();
           removeLinks();
         }
         let accepting: Promise<unknown> | undefined;
-        const began = until(changes, (run: RunDirectory) => {
+        const began = runUntilCrash(changes, (run: RunDirectory) => {
           accepting = run.loss.accept();
           accepting.catch(() => undefined);
         });

@@ -30,22 +30,22 @@ import {
 import type { LossReport, LostBlock } from '../contract/addresses.ts';
 import type { AddressScan, Namespaces } from '../host/leaks/index.ts';
 import { single } from '../support/addresses.ts';
-import { type BlockContext, type BlockRef, lossOf } from './blocks.ts';
+import { type BlockContext, type BlockRef, detectLoss } from './blocks.ts';
 
-/** What `createLoss` needs. */
+/** What `createLossHandler` needs. */
 export interface LossOptions {
   readonly context: BlockContext;
   readonly namespaces: Pick<Namespaces, 'inodeAt'>;
   /** Lists the addresses that are live in other network namespaces. */
   readonly inUse: () => Promise<AddressScan>;
   /** The blocks that should be open on this node. They may be lost even if they have no note. */
-  readonly known: () => readonly BlockRef[];
+  readonly trackedBlocks: () => readonly BlockRef[];
   /** Called with the lost blocks once the operator's acceptance of their loss is stored. */
   readonly onAccepted: (blocks: readonly BlockRef[]) => void;
 }
 
 /** Reports what the run directory has lost, and accepts that loss. */
-export interface Loss {
+export interface LossHandler {
   report(): Promise<LossReport>;
   /**
    * Accepts the loss of the wiped blocks. Refuses with `in-use` while a visible container has an address in them, and
@@ -56,13 +56,13 @@ export interface Loss {
 }
 
 /** Creates the operations that report and accept a wipe. They work whether or not the agent is running. */
-export function createLoss(options: LossOptions): Loss {
-  const { context, known, onAccepted } = options;
+export function createLossHandler(options: LossOptions): LossHandler {
+  const { context, trackedBlocks, onAccepted } = options;
   async function report(): Promise<LossReport> {
-    const lost = [...lostBlocks(context, known()), ...addressesWithoutRecords(context)];
+    const lost = [...lostBlocks(context, trackedBlocks()), ...addressesWithoutRecords(context)];
     if (lost.length === 0) return { lost };
     const seen = await options.inUse();
-    const inUse = liveIn(options, lost, seen);
+    const inUse = describeLiveHolder(options, lost, seen);
     return { lost, ...(inUse && { inUse }), ...(seen.unseen && { unseen: seen.unseen }) };
   }
   return {
@@ -71,8 +71,8 @@ export function createLoss(options: LossOptions): Loss {
       const found = await report();
       if (found.inUse !== undefined) return refuse('in-use', inUseText(found.inUse));
       if (found.unseen !== undefined && !ignoreBlind)
-        return refuse('blind', blindText(found.unseen));
-      if (found.lost.length === 0 && isWhole(context)) return ok(found);
+        return refuse('blind', uninspectedText(found.unseen));
+      if (found.lost.length === 0 && isIntact(context)) return ok(found);
       const blocks = found.lost.filter(({ lost }) => lost !== 'record');
       const accepted = acceptLost(context, blocks);
       if (!accepted.ok) return accepted;
@@ -82,7 +82,7 @@ export function createLoss(options: LossOptions): Loss {
   };
 }
 
-function isWhole({ files, place, notes }: BlockContext): boolean {
+function isIntact({ files, place, notes }: BlockContext): boolean {
   return !notes.isDirectoryLost && areRecordsComplete(files, place);
 }
 
@@ -93,7 +93,7 @@ function inUseText(inUse: string): string {
   );
 }
 
-function blindText(unseen: string): string {
+function uninspectedText(unseen: string): string {
   return (
     `Cannot check that no container has an address from the lost run directory: ${unseen}. Fix that or reboot. ` +
     'If you have checked those namespaces yourself, add `ignoreBlind`. Nothing was changed.'
@@ -103,20 +103,20 @@ function blindText(unseen: string): string {
 /** Lists the blocks that a wipe has removed, or from which symlinks were deleted. */
 export function lostBlocks(
   context: BlockContext,
-  known: readonly BlockRef[],
+  tracked: readonly BlockRef[],
 ): readonly LostBlock[] {
   const all = new Map<string, BlockRef>();
-  for (const each of [...known, ...context.notes.all(), ...blocksThere(context)]) {
+  for (const each of [...tracked, ...context.notes.all(), ...blocksOnDisk(context)]) {
     all.set(`${each.pool} ${each.prefix}`, { pool: each.pool, prefix: each.prefix });
   }
   return [...all.values()].flatMap((block) => {
-    const lost = lossOf(context, block);
+    const lost = detectLoss(context, block);
     return lost === undefined ? [] : [{ ...block, lost }];
   });
 }
 
 /** The blocks that have a marker in the run directory, and those that exist without one. */
-function blocksThere({ files, place }: BlockContext): readonly BlockRef[] {
+function blocksOnDisk({ files, place }: BlockContext): readonly BlockRef[] {
   const pools = listPools(files, place);
   return (typeof pools === 'string' ? [] : pools).flatMap((pool) => {
     const marked = markedBlocks(files, place, pool);
@@ -144,10 +144,10 @@ function addressesWithoutRecords({ files, place }: BlockContext): readonly LostB
 /** Stores that the operator accepted the loss of these blocks. After a refusal, the unprocessed ones are still lost. */
 export function acceptLost(context: BlockContext, lost: readonly LostBlock[]): Result<void> {
   const { files, place, notes } = context;
-  const noted = notes.acceptLoss(
+  const stored = notes.acceptLoss(
     lost.map((each) => ({ ...each, phase: each.lost === 'entries' ? 'draining' : 'removed' })),
   );
-  if (!noted.ok) return noted;
+  if (!stored.ok) return stored;
   for (const { pool, prefix } of lost.filter((each) => each.lost === 'entries')) {
     const block = prefixOf(prefix);
     drainBlock(files, place, pool, block);
@@ -157,27 +157,27 @@ export function acceptLost(context: BlockContext, lost: readonly LostBlock[]): R
     return refuse('run-directory', `Cannot reset block ${prefix} of pool ${pool}: ${error}.`);
   }
   const error = giveUpRecords(files, place);
-  if (error === undefined) return noted;
+  if (error === undefined) return stored;
   return refuse('run-directory', `Cannot write to the run directory ${place.boot}: ${error}.`);
 }
 
 /** Describes a running container that has an address of these blocks, if one can be found. */
-function liveIn(
+function describeLiveHolder(
   { context, namespaces }: LossOptions,
   lost: readonly LostBlock[],
   { addresses }: AddressScan,
 ): string | undefined {
-  const has = (address: Address): boolean =>
+  const isLost = (address: Address): boolean =>
     lost.some(({ prefix }) => contains(prefixOf(prefix), address));
   const listed = listAttachments(context.files, context.place);
   for (const { attachment, claims } of typeof listed === 'string' ? [] : listed) {
     for (const { record } of claims) {
-      if (record === undefined || !record.candidates.some(has)) continue;
+      if (record === undefined || !record.candidates.some(isLost)) continue;
       if (namespaces.inodeAt(record.netns) === undefined) continue;
       return `${ownerText(attachment)}, whose network namespace ${record.netns} exists`;
     }
   }
-  const live = addresses.find(({ address }) => has(address));
+  const live = addresses.find(({ address }) => isLost(address));
   if (live === undefined) return undefined;
   return live.process === ''
     ? `the network namespace ${live.path} has ${live.text}`

@@ -6,20 +6,20 @@ import type { RunDirectory } from './runDirectory.ts';
 import {
   block,
   bootId,
+  claimAddress,
   create,
   events,
-  free,
   notes,
-  open,
-  pods,
+  openRunDirs,
+  poolDir,
   published,
+  releaseAddress,
   runDir,
   setUp,
+  spyOnFiles,
   start,
-  take,
   takeEvents,
   tearDown,
-  watched,
   wiped,
   withdrawn,
 } from './testRun.ts';
@@ -28,7 +28,7 @@ beforeEach(setUp);
 afterEach(tearDown);
 
 describe('a wipe of only the symbolic links in the run directory', () => {
-  const path = (area: string): string => join(pods, area, '10.0.1.0_26');
+  const path = (area: string): string => join(poolDir, area, '10.0.1.0_26');
 
   /** `find -type l -delete`: all of them, or what is not spared. */
   function removeLinks(spared: readonly string[] = []): void {
@@ -42,7 +42,7 @@ describe('a wipe of only the symbolic links in the run directory', () => {
     const run = start();
     run.publish(block);
     await takeEvents();
-    take('10.0.1.5');
+    claimAddress('10.0.1.5');
     removeLinks();
     run.poll();
     run.poll();
@@ -61,8 +61,8 @@ describe('a wipe of only the symbolic links in the run directory', () => {
     async (goal) => {
       start().publish(block);
       await takeEvents();
-      take('10.0.1.5');
-      open.pop()?.stop();
+      claimAddress('10.0.1.5');
+      openRunDirs.pop()?.stop();
       removeLinks();
       const run = start({ wallMs: () => Date.now() + 3_600_000 });
       rmSync(join(path('blocks'), '10.0.1.5'), { recursive: true, force: true });
@@ -83,18 +83,19 @@ describe('a wipe of only the symbolic links in the run directory', () => {
         rmSync(runDir, { recursive: true, force: true });
         notes.entries.clear();
         start().publish(block);
-        take('10.0.1.5');
-        open.pop()?.stop();
+        claimAddress('10.0.1.5');
+        openRunDirs.pop()?.stop();
         await takeEvents();
-        const mark = join(pods, 'marks/10.0.1.0_26');
+        const mark = join(poolDir, 'marks/10.0.1.0_26');
         let at = 0;
         let wasThere = false;
-        const files = watched((file) => {
+        const files = spyOnFiles((file) => {
           if (!/\/(draining|marks|prepared)\b/.test(file)) return;
           // The sweep removes the empty directories of addresses.
-          if (at === step) for (const area of ['blocks', 'draining']) free('10.0.1.5', area);
+          if (at === step)
+            for (const area of ['blocks', 'draining']) releaseAddress('10.0.1.5', area);
           if (at === step + between) {
-            wasThere = readdirSync(join(pods, 'marks')).length > 0;
+            wasThere = readdirSync(join(poolDir, 'marks')).length > 0;
             rmSync(mark, { force: true });
           }
           at += 1;
@@ -118,7 +119,7 @@ describe('when the database, but not the run directory, is rolled back', () => {
     before();
     const kept = new Map(notes.entries);
     since();
-    for (const run of open.splice(0)) run.stop();
+    for (const run of openRunDirs.splice(0)) run.stop();
     await takeEvents();
     notes.entries.clear();
     for (const [name, text] of kept) notes.entries.set(name, text);
@@ -128,27 +129,27 @@ describe('when the database, but not the run directory, is rolled back', () => {
   test('to before a withdrawal, the block is published again and no wipe is reported', async () => {
     const run = await goBack(
       () => start().publish(block),
-      () => open[0]?.withdraw(block),
+      () => openRunDirs[0]?.withdraw(block),
     );
     run.publish(block);
     expect(await takeEvents()).toEqual([published]);
-    expect(existsSync(join(pods, 'blocks/10.0.1.0_26'))).toBe(true);
+    expect(existsSync(join(poolDir, 'blocks/10.0.1.0_26'))).toBe(true);
   });
 
   test('to the withdrawal of a block that has since reopened, the block stays open', async () => {
     const run = await goBack(
       () => {
         start().publish(block);
-        open[0]?.withdraw(block);
+        openRunDirs[0]?.withdraw(block);
       },
       () => {
-        open[0]?.publish(block);
-        take('10.0.1.5');
+        openRunDirs[0]?.publish(block);
+        claimAddress('10.0.1.5');
       },
     );
     run.publish(block);
     expect(await takeEvents()).toContainEqual(published);
-    expect(existsSync(join(pods, 'blocks/10.0.1.0_26/10.0.1.5'))).toBe(true);
+    expect(existsSync(join(poolDir, 'blocks/10.0.1.0_26/10.0.1.5'))).toBe(true);
   });
 
   test('to before a closed block was first published, the block is withdrawn once it is empty', async () => {
@@ -156,13 +157,13 @@ describe('when the database, but not the run directory, is rolled back', () => {
       () => undefined,
       () => {
         start().publish(block);
-        take('10.0.1.5');
-        open[0]?.close(block);
+        claimAddress('10.0.1.5');
+        openRunDirs[0]?.close(block);
       },
     );
     run.publish(block);
     expect(await takeEvents()).not.toContainEqual(published);
-    free('10.0.1.5', 'draining');
+    releaseAddress('10.0.1.5', 'draining');
     run.poll();
     expect(await takeEvents()).toContainEqual(withdrawn);
   });
@@ -172,7 +173,7 @@ describe('when the database, but not the run directory, is rolled back', () => {
       () => undefined,
       () => start().publish(block),
     );
-    rmSync(join(pods, 'blocks/10.0.1.0_26'), { recursive: true });
+    rmSync(join(poolDir, 'blocks/10.0.1.0_26'), { recursive: true });
     run.publish(block);
     expect(await takeEvents()).toEqual([wiped]);
   });
@@ -185,11 +186,11 @@ describe('when the database, but not the run directory, is rolled back', () => {
       const run = await goBack(
         () => start().publish(block),
         () => {
-          open[0]?.publish(other);
+          openRunDirs[0]?.publish(other);
           if (!isWipedFirst) return;
           rmSync(join(runDir, bootId), { recursive: true });
-          open[0]?.poll();
-          open[0]?.publish({ pool: 'default', prefix: '10.0.3.0/26' });
+          openRunDirs[0]?.poll();
+          openRunDirs[0]?.publish({ pool: 'default', prefix: '10.0.3.0/26' });
         },
       );
       run.stop();
@@ -203,9 +204,9 @@ describe('when the database, but not the run directory, is rolled back', () => {
   });
 
   test('and one start cannot write the block journal, later starts still publish the block', async () => {
-    const withdraw = (): void => open[0]?.withdraw(block);
+    const withdraw = (): void => openRunDirs[0]?.withdraw(block);
     await goBack(() => start().publish(block), withdraw);
-    open.pop()?.stop();
+    openRunDirs.pop()?.stop();
     notes.entries.clear();
     notes.full = true;
     start().stop();
@@ -221,7 +222,7 @@ describe('when the database, but not the run directory, is rolled back', () => {
 
 test('the agent refuses a run directory with an older layout, because containers may have addresses in it', () => {
   start().stop();
-  const path = join(pods, 'pool.json');
+  const path = join(poolDir, 'pool.json');
   writeFileSync(path, readFileSync(path, 'utf8').replace(/"layout":\d+/, '"layout":1'));
   expect(create()).toMatchObject({
     ok: false,

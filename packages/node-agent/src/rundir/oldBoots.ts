@@ -6,7 +6,7 @@ import { rm } from 'node:fs/promises';
 import { type Files, readAgentFile, runPlace } from '@hedgerow/core/claims';
 import { type Diagnostic, waiting } from '@hedgerow/core/internal/diagnostics';
 
-const aside = 'old-';
+const oldBootPrefix = 'old-';
 
 /**
  * Renames the directories of other boots at once, and deletes them in the background, along with any that a crash left
@@ -18,9 +18,9 @@ export async function removeOldBoots(
   root: string,
   current: { readonly member: string; readonly bootId: string },
 ): Promise<readonly Diagnostic[]> {
-  const doomed = moveAside(files, root, current);
+  const stalePaths = renameOldBoots(files, root, current);
   const problems: Diagnostic[] = [];
-  for (const path of doomed) {
+  for (const path of stalePaths) {
     try {
       await rm(path, { recursive: true, force: true });
     } catch (error) {
@@ -32,24 +32,25 @@ export async function removeOldBoots(
   return problems;
 }
 
-function moveAside(
+function renameOldBoots(
   files: Files,
   root: string,
   { member, bootId }: { readonly member: string; readonly bootId: string },
 ): readonly string[] {
   const names = files.readdir(root);
-  const before = readAgentFile(files, root);
+  const lastAgent = readAgentFile(files, root);
   // Remove the directories of other boots only if agent.json shows that they belong to this member.
-  const isOurs = typeof before !== 'string' && before.ok && before.value.member === member;
+  const isOurs = typeof lastAgent !== 'string' && lastAgent.ok && lastAgent.value.member === member;
   if (typeof names === 'string' || !isOurs) return [];
   return names.flatMap((name) => {
     const path = `${root}/${name}`;
     const stat = files.lstat(path);
     if (typeof stat === 'string' || stat.kind !== 'directory' || name === bootId) return [];
-    const isAside = name.startsWith(aside) && runPlace(root, name.slice(aside.length));
-    if (isAside) return [path];
+    const isRenamed =
+      name.startsWith(oldBootPrefix) && runPlace(root, name.slice(oldBootPrefix.length));
+    if (isRenamed) return [path];
     if (runPlace(root, name) === undefined) return [];
-    const to = `${root}/${aside}${name}`;
+    const to = `${root}/${oldBootPrefix}${name}`;
     return files.rename(path, to) === undefined ? [to] : [];
   });
 }

@@ -21,13 +21,16 @@ export function prepareRoot(files: Files, root: string): Result<true> {
       `Cannot create ${dirname(root)}: ${why}. Choose another directory with \`runDir\`, or run as root.`,
     );
   }
-  const made = files.mkdir(root);
-  if (made !== undefined && made !== 'EEXIST') {
+  const mkdirError = files.mkdir(root);
+  if (mkdirError !== undefined && mkdirError !== 'EEXIST') {
     const advice =
-      made === 'EROFS'
+      mkdirError === 'EROFS'
         ? 'Its file system is read-only: mount it read-write, or choose another with `runDir`.'
         : 'Choose another with `runDir`, or run as root.';
-    return refuse('run-directory', `Cannot create the run directory ${root}: ${made}. ${advice}`);
+    return refuse(
+      'run-directory',
+      `Cannot create the run directory ${root}: ${mkdirError}. ${advice}`,
+    );
   }
   const problem = rootProblem(files, root);
   return problem === undefined
@@ -63,9 +66,12 @@ export function rootProblem(files: Files, root: string): string | undefined {
  * This machine's boot id. Throws without Linux's /proc. The systemd units pass it as a credential, because under
  * systemd-nspawn a service that may not change kernel settings would see the host's id instead of its machine's.
  */
-export function readBootId(handedIn: string | undefined = env.CREDENTIALS_DIRECTORY): string {
-  const handed = handedIn && join(handedIn, 'boot-id');
-  const path = handed && existsSync(handed) ? handed : '/proc/sys/kernel/random/boot_id';
+export function readBootId(credentialsDir: string | undefined = env.CREDENTIALS_DIRECTORY): string {
+  const credentialPath = credentialsDir && join(credentialsDir, 'boot-id');
+  const path =
+    credentialPath && existsSync(credentialPath)
+      ? credentialPath
+      : '/proc/sys/kernel/random/boot_id';
   return readFileSync(path, 'utf8').trim();
 }
 

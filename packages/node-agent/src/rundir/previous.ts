@@ -25,12 +25,12 @@ import type { Pool } from '@hedgerow/core/pool';
 import { probeNetwork, tunnelNetwork } from '../support/holderNames.ts';
 import type { Steps } from '../support/turns.ts';
 import type { NoteStore } from './blockNotes.ts';
-import type { AddressPlace } from './holder.ts';
+import type { AddressInBlock } from './holder.ts';
 
 /**
  * The states of an address, from the most to the least likely to be known to clients.
  * - `used`: a container has it.
- * - `recent`: it was released within `shutdownMs`, perhaps because the host is shutting down.
+ * - `recent`: it was released within `shutdownWindowMs`, perhaps because the host is shutting down.
  * - `boot`: it was `used` or `recent` when the previous boot ended.
  * - `released`: any other address that is remembered.
  */
@@ -50,7 +50,7 @@ interface Row {
 }
 
 /** A shutdown stops the containers at most this long before the agent. */
-const shutdownMs = 300_000;
+const shutdownWindowMs = 300_000;
 /** The bounds on how many released addresses of a pool a node remembers. */
 const [minReleased, maxReleased] = [16, 256];
 
@@ -75,7 +75,7 @@ export interface PreviousContext {
   /** True if the node has a block of the pool in its reserve. */
   readonly hasReserve: (pool: string) => boolean;
   /** Called when an address that was in use before has a container with another id. */
-  readonly onReuse: (at: AddressPlace, attachment: Attachment) => void;
+  readonly onReuse: (location: AddressInBlock, attachment: Attachment) => void;
 }
 
 /** The previous addresses of one pool, by their file names. */
@@ -119,27 +119,29 @@ export class PreviousAddresses {
   /** Brings the database and the order of reuse up to date. `claimed` has the allocated addresses of all pools. */
   *update(
     pool: Pick<Pool, 'prefix'>,
-    claimed: ReadonlyMap<string, Omit<AddressPlace, 'address'>>,
+    claimed: ReadonlyMap<string, Omit<AddressInBlock, 'address'>>,
   ): Steps<void> {
     const { files, place, notes, members } = this.#context;
     this.restore();
-    const used = [...claimed].flatMap(([name, at]) => (at.pool === this.#pool ? [name] : []));
+    const used = [...claimed].flatMap(([name, location]) =>
+      location.pool === this.#pool ? [name] : [],
+    );
     const usedKeys = new Set<string>();
     for (const name of new Set([...used, ...this.#rows.keys(), ...namesIn(files, this.#path())])) {
-      const [address, at] = [parseAddressName(name), claimed.get(name)];
-      if (address && at) this.#seeUsed(name, { ...at, address });
-      else if (address) this.#seeFree(name);
+      const [address, location] = [parseAddressName(name), claimed.get(name)];
+      if (address && location) this.#recordUsed(name, { ...location, address });
+      else if (address) this.#recordFree(name);
       // The addresses come first. Links of the names that have one in use need no check.
       else if (!usedKeys.has(name) && !readPreviousAddress(files, place, this.#pool, name))
         files.unlink(this.#path(name));
-      if (at) for (const key of splitKeys(this.#rows.get(name)?.keys)) usedKeys.add(key);
+      if (location) for (const key of splitKeys(this.#rows.get(name)?.keys)) usedKeys.add(key);
       yield;
     }
     const limit = releasedLimit(pool, members());
-    const released = this.#released();
+    const released = this.#releasedInReuseOrder();
     for (const name of released.slice(0, Math.max(0, released.length - limit))) {
       files.unlink(this.#path(name));
-      this.#seeFree(name);
+      this.#recordFree(name);
       yield;
     }
     this.#publishOrder();
@@ -150,11 +152,11 @@ export class PreviousAddresses {
 
   /** Counts the addresses of each block that are remembered for a container's name, whether or not they are in use. */
   countByBlock({ blockLength }: Pick<Pool, 'blockLength'>): ReadonlyMap<Cidr, number> {
-    const linked = new Set(namesIn(this.#context.files, this.#path()));
+    const linkedNames = new Set(namesIn(this.#context.files, this.#path()));
     const counts = new Map<Cidr, number>();
     for (const [name, { keys, isTunnel }] of this.#rows) {
       if (isTunnel) continue;
-      const address = keys !== noKey && linked.has(name) ? parseAddressName(name) : undefined;
+      const address = keys !== noKey && linkedNames.has(name) ? parseAddressName(name) : undefined;
       const block = address && formatPrefix(enclosingPrefix(address, blockLength));
       if (block) counts.set(block, (counts.get(block) ?? 0) + 1);
     }
@@ -174,9 +176,9 @@ export class PreviousAddresses {
     }
   }
 
-  #seeUsed(name: string, at: AddressPlace): void {
+  #recordUsed(name: string, location: AddressInBlock): void {
     const { files, place, wallMs, onReuse } = this.#context;
-    const attachment = holderAt(files, place, at)?.attachment;
+    const attachment = holderAt(files, place, location)?.attachment;
     if (attachment === undefined || attachment.network === probeNetwork) return;
     const isTunnel = attachment.network === tunnelNetwork;
     // An allocation of the library, durable or not, belongs to no container.
@@ -199,10 +201,10 @@ export class PreviousAddresses {
       releasedMs: 0,
       ...(isTunnel && { isTunnel }),
     });
-    if (before && before.container !== container) onReuse(at, attachment);
+    if (before && before.container !== container) onReuse(location, attachment);
   }
 
-  #seeFree(name: string): void {
+  #recordFree(name: string): void {
     const { files, wallMs } = this.#context;
     const [before, keys, nowMs] = [
       this.#rows.get(name),
@@ -214,7 +216,8 @@ export class PreviousAddresses {
     // New keys belong to a container that started and ended between two updates.
     else if (keys !== undefined && keys !== before?.keys)
       this.#set(name, { state: 'recent', keys, container: '', sinceMs: nowMs, releasedMs: nowMs });
-    else if (before?.state === 'recent' && Math.abs(nowMs - before.releasedMs) < shutdownMs) return;
+    else if (before?.state === 'recent' && Math.abs(nowMs - before.releasedMs) < shutdownWindowMs)
+      return;
     else if (keys === undefined) this.#set(name, undefined);
     else if (before?.state === 'recent') this.#set(name, { ...before, state: 'released' });
   }
@@ -223,13 +226,13 @@ export class PreviousAddresses {
    * The released addresses that have a link, in the order of reuse: by the time since the release, relative to the time
    * in use. So any number of short jobs does not displace a service that is stopped for a while.
    */
-  #released(): readonly string[] {
+  #releasedInReuseOrder(): readonly string[] {
     const { files, wallMs } = this.#context;
-    const [linked, nowMs] = [new Set(namesIn(files, this.#path())), wallMs()];
+    const [linkedNames, nowMs] = [new Set(namesIn(files, this.#path())), wallMs()];
     const staleness = ({ sinceMs, releasedMs }: Row): number =>
       (Math.max(0, nowMs - releasedMs) + 1000) / Math.max(1, releasedMs - sinceMs);
     return [...this.#rows]
-      .filter(([name, { state }]) => linked.has(name) && state !== 'used' && state !== 'boot')
+      .filter(([name, { state }]) => linkedNames.has(name) && state !== 'used' && state !== 'boot')
       .sort(([, a], [, b]) => staleness(b) - staleness(a))
       .map(([name]) => name);
   }
@@ -237,11 +240,15 @@ export class PreviousAddresses {
   #publishOrder(): void {
     const { files, place } = this.#context;
     const hasReserve = this.#context.hasReserve(this.#pool);
-    const beforeBoot = [...this.#rows]
+    const preBootRows = [...this.#rows]
       .filter(([, { state }]) => state === 'boot')
       .sort(([, a], [, b]) => a.releasedMs - b.releasedMs || b.sinceMs - a.sinceMs)
       .map(([name]) => name);
-    const text = formatReuseOrder({ released: this.#released(), beforeBoot, hasReserve });
+    const text = formatReuseOrder({
+      released: this.#releasedInReuseOrder(),
+      beforeBoot: preBootRows,
+      hasReserve,
+    });
     if (text === this.#orderText) return;
     const error = files.writeText(reuseOrderPath(place, this.#pool), text);
     if (error === undefined) this.#orderText = text;

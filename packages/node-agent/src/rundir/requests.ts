@@ -26,14 +26,14 @@ export class BlockRequests {
    * on. If `requested` has no request number, the result has that of the cancelled opening.
    */
   begin(requested: BlockRef): BlockRef {
-    const block = this.#overtake(requested);
+    const block = this.#supersedeDeferred(requested);
     if (block.request !== undefined) this.#numbers.set(keyOf(block), block.request);
     return block;
   }
 
   /** Defers the opening of a block. The returned function calls `open`, unless a later request has cancelled it. */
   defer(requested: BlockRef, open: (block: BlockRef) => void): () => void {
-    const block = this.#overtake(requested);
+    const block = this.#supersedeDeferred(requested);
     this.#deferred.set(keyOf(block), block);
     return () => {
       if (this.#deferred.get(keyOf(block)) === block) open(block);
@@ -49,7 +49,7 @@ export class BlockRequests {
    * Cancels the block's deferred opening, and returns the request that replaces it. If the cancelled opening had
    * `isNew` set, so does the result, because no container can have got an address from the block since.
    */
-  #overtake(block: BlockRef): BlockRef {
+  #supersedeDeferred(block: BlockRef): BlockRef {
     const { request, isNew } = this.#deferred.get(keyOf(block)) ?? {};
     this.#deferred.delete(keyOf(block));
     return { ...(request !== undefined && { request }), ...block, ...(isNew && { isNew }) };

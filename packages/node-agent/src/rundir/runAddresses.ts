@@ -32,7 +32,7 @@ import type { ClaimList, Namespaces } from '../host/leaks/index.ts';
 import { single } from '../support/addresses.ts';
 import { atOnce, eachInTurns, inTurns, type Steps } from '../support/turns.ts';
 import type { DurableAddresses } from './durable.ts';
-import { type AddressPlace, holderOf, releaseHeld } from './holder.ts';
+import { type AddressInBlock, holderOf, releaseAllocation } from './holder.ts';
 
 /** Lists, inspects and releases the addresses in the run directory. */
 export interface RunAddresses {
@@ -40,19 +40,19 @@ export interface RunAddresses {
    * Lists the addresses that are allocated on this node, in order. Without a filter, it blocks the event loop for a
    * time that grows with their number.
    */
-  addresses(accepts?: AddressFilter): readonly AddressReport[];
+  addresses(filter?: AddressFilter): readonly AddressReport[];
   /** Like `addresses`, but yields to the event loop while it reads. */
-  listAddresses(accepts?: AddressFilter): Promise<readonly AddressReport[]>;
+  listAddresses(filter?: AddressFilter): Promise<readonly AddressReport[]>;
   /** How many addresses pods hold, by pool. */
   podUse(): Promise<readonly PodUse[]>;
   /** All claims, read in slices. */
   readonly claims: ClaimList;
   /** Returns the attachment that holds this address on this node. */
-  holder(at: AddressPlace): AddressHolder | undefined;
+  holder(location: AddressInBlock): AddressHolder | undefined;
   /** True if the address is allocated on this node. This check is cheaper than `holder`. */
-  isAllocated(at: AddressPlace): boolean;
-  /** Releases this address. Refusals: see `releaseHeld`. */
-  release(at: AddressPlace, isForced: boolean): Result<ReleaseReport>;
+  isAllocated(location: AddressInBlock): boolean;
+  /** Releases this address. Refusals: see `releaseAllocation`. */
+  release(location: AddressInBlock, isForced: boolean): Result<ReleaseReport>;
   /** Replaces a pool's owner hints, which plugins use in their messages. Errors are ignored. */
   setOwners(pool: string, owners: Iterable<OwnerHint>): void;
 }
@@ -65,13 +65,14 @@ export function createRunAddresses(
   durable?: DurableAddresses,
 ): RunAddresses {
   return {
-    addresses: (accepts) => atOnce(addressSteps(files, place, durable, accepts)),
-    listAddresses: (accepts) => inTurns(addressSteps(files, place, durable, accepts)),
-    podUse: () => podUseOf(claims),
+    addresses: (filter) => atOnce(addressSteps(files, place, durable, filter)),
+    listAddresses: (filter) => inTurns(addressSteps(files, place, durable, filter)),
+    podUse: () => countPodAddresses(claims),
     claims,
-    holder: (at) => holderOf(files, place, namespaces, at, durable),
-    isAllocated: (at) => holderAt(files, place, at) !== undefined,
-    release: (at, isForced) => releaseHeld(files, place, namespaces, at, isForced, durable),
+    holder: (location) => holderOf(files, place, namespaces, location, durable),
+    isAllocated: (location) => holderAt(files, place, location) !== undefined,
+    release: (location, isForced) =>
+      releaseAllocation(files, place, namespaces, location, isForced, durable),
     setOwners: (pool, owners) => {
       writeOwners(files, place, pool, owners);
     },
@@ -98,21 +99,21 @@ function* addressSteps(
   files: Files,
   place: RunPlace,
   durable?: DurableAddresses,
-  accepts: AddressFilter = () => true,
+  filter: AddressFilter = () => true,
 ): Steps<readonly AddressReport[]> {
   const reports: AddressReport[] = [];
   const dockerName = dockerNameReader(place);
   for (const { pool, block } of blocksOf(files, place, durable)) {
-    if (!accepts(pool, block)) continue;
+    if (!filter(pool, block)) continue;
     const names = namesInAreas(files, (area) => blockPath(place, pool, area, block));
     const blockText = formatPrefix(block);
-    const stored = durable?.rowsIn(blockText);
+    const stored = durable?.reportsForBlock(blockText);
     const claimed = names.flatMap((name) => parseAddressName(name)?.value ?? []);
     const values = [...new Set([...claimed, ...(stored?.keys() ?? [])])];
     const addresses = values.map((value) => ({ family: block.family, value })).sort(compareAddress);
     yield;
     for (const address of addresses) {
-      if (!accepts(pool, single(address))) continue;
+      if (!filter(pool, single(address))) continue;
       yield;
       const owner = holderAt(files, place, { pool, block, address })?.attachment;
       const row = stored?.get(address.value);
@@ -152,16 +153,18 @@ export function* claimedNames(
   place: RunPlace,
 ): Steps<ReadonlyMap<string, PoolBlock>> {
   const claimed = new Map<string, PoolBlock>();
-  for (const at of blocksOf(files, place)) {
-    for (const name of namesInAreas(files, (area) => blockPath(place, at.pool, area, at.block)))
-      claimed.set(name, at);
+  for (const location of blocksOf(files, place)) {
+    for (const name of namesInAreas(files, (area) =>
+      blockPath(place, location.pool, area, location.block),
+    ))
+      claimed.set(name, location);
     yield;
   }
   return claimed;
 }
 
 /** A text that changes with the result of `claimedNames`, and is much cheaper to get. */
-export function* claimsStamp(files: Files, place: RunPlace): Steps<string> {
+export function* claimsFingerprint(files: Files, place: RunPlace): Steps<string> {
   const parts: string[] = [];
   for (const pool of namesIn(files, poolsPath(place))) {
     for (const path of blockAreas.map((area) => areaPath(place, pool, area))) {
@@ -187,12 +190,12 @@ function blocksOf(files: Files, place: RunPlace, durable?: DurableAddresses): re
   return all.sort((a, b) => compareAddress(a.block, b.block));
 }
 
-function namesInAreas(files: Files, pathIn: (area: Area) => string): readonly string[] {
-  return [...new Set(blockAreas.flatMap((area) => namesIn(files, pathIn(area))))];
+function namesInAreas(files: Files, pathForArea: (area: Area) => string): readonly string[] {
+  return [...new Set(blockAreas.flatMap((area) => namesIn(files, pathForArea(area))))];
 }
 
 /** Counts the addresses of each pod and pool, for metrics. Omits containers whose runtime supplied no name. */
-async function podUseOf(list: ClaimList): Promise<readonly PodUse[]> {
+async function countPodAddresses(list: ClaimList): Promise<readonly PodUse[]> {
   const uses = new Map<string, PodUse>();
   await eachInTurns(await list(), ({ pod, pool }) => {
     if (pod === undefined) return;

@@ -8,8 +8,8 @@ import {
   block,
   bootId,
   events,
-  pods,
   pool,
+  poolDir,
   published,
   runDir,
   setUp,
@@ -71,7 +71,7 @@ test("agent.json shows the agent's readiness, and whether it has been ready befo
       pools: { default: { reason: 'no block left' } },
     },
   });
-  expect(readFileSync(join(pods, 'pool.json'), 'utf8')).toContain('"restMs":30000');
+  expect(readFileSync(join(poolDir, 'pool.json'), 'utf8')).toContain('"restMs":30000');
 });
 
 test('pool changes, including the cooldown, reach pool.json, and a failed write is retried', async () => {
@@ -79,7 +79,7 @@ test('pool changes, including the cooldown, reach pool.json, and a failed write 
   const files = { ...nodeFiles };
   files.writeText = (path, text) => (isFull ? 'ENOSPC' : nodeFiles.writeText(path, text));
   const run = start({ files });
-  const told = (): unknown => JSON.parse(readFileSync(join(pods, 'pool.json'), 'utf8'));
+  const told = (): unknown => JSON.parse(readFileSync(join(poolDir, 'pool.json'), 'utf8'));
   isFull = true;
   run.setPools([{ ...pool, exclude: ['10.0.1.0/28'], restMs: 3_600_000 }]);
   run.poll();
@@ -88,7 +88,7 @@ test('pool changes, including the cooldown, reach pool.json, and a failed write 
   run.poll();
   expect(told()).toMatchObject({ exclude: ['10.0.1.0/28'], restMs: 3_600_000 });
   run.publish(block);
-  mkdirSync(join(pods, 'resting/10.0.1.5'));
+  mkdirSync(join(poolDir, 'resting/10.0.1.5'));
   run.withdraw(block);
   run.poll();
   const cooling = run.problems().find(({ cause }) => cause === 'cooldown');
@@ -106,7 +106,7 @@ test('a read-only run directory is logged once, and shown in the status until it
   let uptime = 100;
   const run = start({
     files: { ...nodeFiles, mkdir },
-    onTrouble: (text) => logged.push(text),
+    onWriteProblem: (text) => logged.push(text),
     uptimeSeconds: () => uptime,
   });
   const look = (reason: string) => {
@@ -128,7 +128,7 @@ test('a read-only run directory is logged once, and shown in the status until it
 
 test('a run directory that other users can write to is reported, because plugins refuse it', () => {
   const logged: string[] = [];
-  const run = start({ onTrouble: (text) => logged.push(text) });
+  const run = start({ onWriteProblem: (text) => logged.push(text) });
   chmodSync(runDir, 0o777);
   run.poll();
   const problem = run.problems()[0]?.message;

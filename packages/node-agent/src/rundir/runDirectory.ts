@@ -19,7 +19,7 @@ import type { GcReport } from '../contract/addresses.ts';
 import { machineNamespaces, type Namespaces, scanAddresses } from '../host/leaks/index.ts';
 import { detach } from '../support/bugs.ts';
 import { oncePerTurn } from '../support/turns.ts';
-import { type NoteStore, readBlockNotes } from './blockNotes.ts';
+import { type NoteStore, readBlockJournal } from './blockNotes.ts';
 import type { BlockContext, BlockRef } from './blocks.ts';
 import type { DurableAddresses } from './durable.ts';
 import {
@@ -29,8 +29,8 @@ import {
   type Readiness,
 } from './heartbeat.ts';
 import { type BlockKeeper, createBlockKeeper, type KeeperEvent } from './keeper.ts';
-import { keepLaidOut, type Layout, layOut } from './layOut.ts';
-import { createLoss, type Loss, type LossOptions } from './loss.ts';
+import { createLayout, type Layout, maintainLayout } from './layOut.ts';
+import { createLossHandler, type LossHandler, type LossOptions } from './loss.ts';
 import { removeOldBoots } from './oldBoots.ts';
 import { readBootId, readUptimeSeconds, rootProblem } from './prepareRoot.ts';
 import { createRunAddresses, type RunAddresses } from './runAddresses.ts';
@@ -58,9 +58,9 @@ export interface RunDirectoryOptions
   /** Called asynchronously, never from within a method of the run directory, and not after `stop`. */
   readonly onEvent: (event: RunEvent) => void;
   /** Called synchronously, before agent.json is rewritten, after a suspension of more than half of `forgetRestMs`. */
-  readonly onStoodStill?: () => void;
+  readonly onSuspended?: () => void;
   /** Called with a message when plugins can no longer use the directory, and with '' when they can again. */
-  readonly onTrouble?: (problem: string) => void;
+  readonly onWriteProblem?: (problem: string) => void;
   /** The boot id. The default is this machine's. */
   readonly bootId?: string;
   readonly uptimeSeconds?: () => number;
@@ -84,7 +84,7 @@ export interface RunDirectoryOptions
 /** The agent's handle on the run directory, which it watches until `stop` is called. */
 export interface RunDirectory extends RunAddresses {
   /** Lists all existing blocks, whichever agent opened them, and starts reporting usage. Refusal: `run-directory`. */
-  found(): Result<readonly BlockUsage[]>;
+  discoverBlocks(): Result<readonly BlockUsage[]>;
   /**
    * Opens a committed block. Emits `published`, `wiped`, or `withdrawn` if a crash had interrupted a withdrawal.
    * Reports its usage before the next poll, because a block from an earlier start may already be full.
@@ -111,14 +111,14 @@ export interface RunDirectory extends RunAddresses {
   setPools(pools: readonly Pool[]): boolean;
   /** Sets how many addresses of each block of a pool are remembered for named containers. Usage reports include that. */
   setPrevious(pool: string, counts: ReadonlyMap<Cidr, number>): void;
-  /** Looks now for leaks, and for files that interrupted plugin calls left. With `isDry`, it removes nothing. */
-  collect(isDry: boolean): Promise<GcReport>;
+  /** Looks now for leaks, and for files that interrupted plugin calls left. With `isDryRun`, it removes nothing. */
+  collect(isDryRun: boolean): Promise<GcReport>;
   /** Reports and accepts what a wipe has removed. */
-  readonly loss: Loss;
+  readonly loss: LossHandler;
   /** Lists the run directory's failures and unfinished work, as diagnostics for the operator. */
   problems(): readonly Diagnostic[];
   /** Sets the listener that is called, asynchronously, at each poll and after the ADD of a sticky name. */
-  onNames(listener: () => void): void;
+  onNamesChanged(listener: () => void): void;
   /** Reads the run directory now, instead of at the next periodic poll. */
   poll(): void;
   /** Counts the addresses in use now, which is a small part of a poll. */
@@ -135,9 +135,9 @@ export function createRunDirectory(options: RunDirectoryOptions): Result<RunDire
   if (place === undefined) return refuse('run-directory', `"${bootId}" is not a boot id.`);
   const restMs = options.restMs ?? defaultRestMs;
   const layout = { files, root, place, pools: options.pools, restMs };
-  const laidOut = layOut(layout);
-  if (!laidOut.ok) return laidOut;
-  const notes = readBlockNotes(options.notes, bootId, files, place);
+  const created = createLayout(layout);
+  if (!created.ok) return created;
+  const notes = readBlockJournal(options.notes, bootId, files, place);
   if (!notes.ok) return notes;
   const wallMs = options.wallMs ?? Date.now;
   const context = { files, place, notes: notes.value, poolCooldowns: new Map(), restMs, wallMs };
@@ -166,74 +166,76 @@ function start(
       if (!stopped) options.onEvent(event);
     });
   };
-  const uncleaned: Diagnostic[] = [];
-  detach(removeOldBoots(files, runDir, { member, bootId }).then((all) => uncleaned.push(...all)));
-  const heartbeat = heartbeatOf(options, bootId);
+  const cleanupProblems: Diagnostic[] = [];
+  detach(
+    removeOldBoots(files, runDir, { member, bootId }).then((all) => cleanupProblems.push(...all)),
+  );
+  const heartbeat = startHeartbeat(options, bootId);
   const previous = new Map<string, ReadonlyMap<Cidr, number>>();
   const keeper = createBlockKeeper({ ...context, previous }, emit);
   const onRequest: WaitersContext['onRequest'] = (request) => emit({ type: 'wanted', ...request });
   const waiters = new Waiters({ files, place, nowMs, reportUsage: keeper.poll, onRequest });
-  let onNames: (() => void) | undefined;
-  const notifyNames = oncePerTurn(() => onNames?.());
-  const wanted = keepLaidOut(layout, context, waiters, notifyNames);
+  let onNamesChanged: (() => void) | undefined;
+  const notifyNames = oncePerTurn(() => onNamesChanged?.());
+  const watch = maintainLayout(layout, context, waiters, notifyNames);
   const upkeep = createUpkeep({ files, place, namespaces, wallMs, nowMs, collectsLeaks, onScan });
   let polls = 0;
-  const reportTrouble = troubleTeller(context, options.onTrouble);
+  const reportTrouble = createTroubleReporter(context, options.onWriteProblem);
   function poll(): void {
     notifyNames();
     keeper.poll();
-    for (const each of [wanted, waiters]) each.check();
+    for (const each of [watch, waiters]) each.check();
     heartbeat.beat();
     reportTrouble(heartbeat);
     if (++polls % upkeepEveryPolls === 0) detach(upkeep.runPeriodic());
   }
-  const checkSoon = oncePerTurn(() => stopped || waiters.afterChange());
+  const checkSoon = oncePerTurn(() => stopped || waiters.onBlockChange());
   const timer = setInterval(poll, options.pollMs ?? usageEveryMs);
   return {
-    found: keeper.find,
-    ...blockRequests(keeper, checkSoon),
+    discoverBlocks: keeper.discover,
+    ...blockRequestMethods(keeper, checkSoon),
     countFree: createFreeCounter(context),
-    setReadiness: followed(heartbeat.set, ({ pools }) => waiters.setNotes(pools)),
+    setReadiness: withFollowUp(heartbeat.set, ({ pools }) => waiters.setPoolStatus(pools)),
     hasExpired: heartbeat.hasExpired,
     ...createRunAddresses(files, place, namespaces, upkeep.claims, options.durable),
-    setPools: wanted.setPools,
+    setPools: watch.setPools,
     setPrevious: (pool, counts) => void previous.set(pool, counts),
     collect: upkeep.collect,
-    loss: lossOf(options, context, keeper, upkeep),
-    problems: () => [...keeper.problems(), ...fileProblems(context, heartbeat), ...uncleaned],
+    loss: buildLossHandler(options, context, keeper, upkeep),
+    problems: () => [...keeper.problems(), ...fileProblems(context, heartbeat), ...cleanupProblems],
     poll,
     countUsage: keeper.poll,
-    onNames(listener) {
-      onNames = listener;
+    onNamesChanged(listener) {
+      onNamesChanged = listener;
     },
     stop(why) {
       stopped = true;
       clearInterval(timer);
-      for (const each of [wanted, waiters, upkeep]) each.stop();
+      for (const each of [watch, waiters, upkeep]) each.stop();
       heartbeat.stop(why);
     },
   };
 }
 
-function blockRequests(
+function blockRequestMethods(
   keeper: BlockKeeper,
   checkSoon: () => void,
 ): Pick<RunDirectory, 'publish' | 'reopen' | 'defer' | 'close' | 'withdraw'> {
   return {
-    publish: followed(keeper.publish, checkSoon),
-    reopen: followed(keeper.reopen, checkSoon),
-    defer: (goal, block) => followed<void>(keeper.defer(goal, block), checkSoon),
-    close: followed(keeper.close, checkSoon),
+    publish: withFollowUp(keeper.publish, checkSoon),
+    reopen: withFollowUp(keeper.reopen, checkSoon),
+    defer: (goal, block) => withFollowUp<void>(keeper.defer(goal, block), checkSoon),
+    close: withFollowUp(keeper.close, checkSoon),
     withdraw: keeper.withdraw,
   };
 }
 
-function heartbeatOf(options: RunDirectoryOptions, bootId: string): Heartbeat {
+function startHeartbeat(options: RunDirectoryOptions, bootId: string): Heartbeat {
   const { files, member, name, cluster, runDir, uptimeSeconds = readUptimeSeconds } = options;
-  const { forgetRestMs = 24 * 3_600_000, onStoodStill } = options;
-  const named = { member, name, bootId, ...(cluster && { cluster }) };
-  const identity = { ...named, forgetRestMs, wakesWaiters: true, findsVms: true };
-  return createHeartbeat(files, runDir, identity, uptimeSeconds, onStoodStill);
+  const { forgetRestMs = 24 * 3_600_000, onSuspended } = options;
+  const ids = { member, name, bootId, ...(cluster && { cluster }) };
+  const identity = { ...ids, forgetRestMs, wakesWaiters: true, findsVms: true };
+  return createHeartbeat(files, runDir, identity, uptimeSeconds, onSuspended);
 }
 
 function createFreeCounter({ files, place, wallMs }: BlockContext): RunDirectory['countFree'] {
@@ -248,17 +250,17 @@ function createFreeCounter({ files, place, wallMs }: BlockContext): RunDirectory
     );
 }
 
-function lossOf(
+function buildLossHandler(
   { namespaces = machineNamespaces, inUse = scanAddresses }: RunDirectoryOptions,
   context: BlockContext,
   keeper: BlockKeeper,
   upkeep: Upkeep,
-): Loss {
-  return createLoss({
+): LossHandler {
+  return createLossHandler({
     context,
     namespaces,
     inUse,
-    known: keeper.known,
+    trackedBlocks: keeper.trackedBlocks,
     onAccepted(lost) {
       keeper.lossAccepted(lost);
       upkeep.sweep();
@@ -266,18 +268,18 @@ function lossOf(
   });
 }
 
-function followed<T>(does: (value: T) => void, next: (value: T) => void): (value: T) => void {
+function withFollowUp<T>(action: (value: T) => void, next: (value: T) => void): (value: T) => void {
   return (value) => {
-    does(value);
+    action(value);
     next(value);
   };
 }
 
-type Where = Pick<BlockContext, 'files' | 'place'>;
+type RunDirContext = Pick<BlockContext, 'files' | 'place'>;
 
 /** Why plugins cannot allocate, if so: the directory is unwritable, or unsafe because other users could write to it. */
-function writingProblems(
-  { files, place: { root } }: Where,
+function writeAccessProblems(
+  { files, place: { root } }: RunDirContext,
   { failure }: Heartbeat,
 ): readonly Diagnostic[] {
   if (failure !== undefined)
@@ -288,24 +290,27 @@ function writingProblems(
 }
 
 /** Lists the problems with the run directory's files, as diagnostics for the operator. */
-function fileProblems({ files, place }: Where, heartbeat: Heartbeat): readonly Diagnostic[] {
-  const problems = writingProblems({ files, place }, heartbeat);
+function fileProblems(
+  { files, place }: RunDirContext,
+  heartbeat: Heartbeat,
+): readonly Diagnostic[] {
+  const problems = writeAccessProblems({ files, place }, heartbeat);
   // Report if the files that name the holders were deleted. Their addresses stay allocated, because the containers may
   // still run.
   if (areRecordsComplete(files, place)) return problems;
   return [...problems, waiting('run-directory', 'records-lost', {})];
 }
 
-/** Returns a function that calls `onTrouble` whenever the result of `writingProblems` changes. */
-function troubleTeller(
-  where: Where,
-  onTrouble: ((problem: string) => void) | undefined,
+/** Returns a function that calls `onWriteProblem` whenever the result of `writeAccessProblems` changes. */
+function createTroubleReporter(
+  context: RunDirContext,
+  onWriteProblem: ((problem: string) => void) | undefined,
 ): (heartbeat: Heartbeat) => void {
   let last = '';
   return (heartbeat) => {
-    const [problem] = writingProblems(where, heartbeat);
+    const [problem] = writeAccessProblems(context, heartbeat);
     const now = JSON.stringify(problem?.args) ?? '';
-    if (now !== last) onTrouble?.(problem?.message ?? '');
+    if (now !== last) onWriteProblem?.(problem?.message ?? '');
     last = now;
   };
 }

@@ -22,10 +22,10 @@ const claim = '0123456789abcdef';
 
 let base: string;
 export let runDir: string;
-export let pods: string;
+export let poolDir: string;
 export let notes: MemoryNotes;
 export let events: RunEvent[];
-export let open: RunDirectory[];
+export let openRunDirs: RunDirectory[];
 
 class MemoryNotes implements NoteStore {
   readonly entries: Map<string, string> = new Map();
@@ -47,20 +47,20 @@ class MemoryNotes implements NoteStore {
 export function setUp(): void {
   base = mkdtempSync(join(tmpdir(), 'hg-run-'));
   runDir = join(base, 'run');
-  pods = join(runDir, bootId, 'pools/default');
+  poolDir = join(runDir, bootId, 'pools/default');
   notes = new MemoryNotes();
   events = [];
-  open = [];
+  openRunDirs = [];
 }
 
 /** Cleans up what the test created. Call it after each test. */
 export function tearDown(): void {
-  for (const run of open) run.stop();
+  for (const run of openRunDirs) run.stop();
   rmSync(base, { recursive: true, force: true });
 }
 
 /** The defaults that a test may override. */
-export interface Over {
+export interface Overrides {
   readonly files?: Files;
   readonly notes?: NoteStore;
   readonly bootId?: string;
@@ -69,10 +69,10 @@ export interface Over {
   readonly pools?: readonly Pool[];
   readonly namespaces?: Namespaces;
   readonly inUse?: () => Promise<AddressScan>;
-  readonly onTrouble?: (problem: string) => void;
+  readonly onWriteProblem?: (problem: string) => void;
 }
 
-export function create(over: Over = {}): Result<RunDirectory> {
+export function create(overrides: Overrides = {}): Result<RunDirectory> {
   const result = createRunDirectory({
     runDir,
     bootId,
@@ -84,14 +84,14 @@ export function create(over: Over = {}): Result<RunDirectory> {
     onEvent: (event) => events.push(event),
     pollMs: 3_600_000,
     inUse: async () => ({ addresses: [] }),
-    ...over,
+    ...overrides,
   });
-  if (result.ok) open.push(result.value);
+  if (result.ok) openRunDirs.push(result.value);
   return result;
 }
 
-export function start(over: Over = {}): RunDirectory {
-  const result = create(over);
+export function start(overrides: Overrides = {}): RunDirectory {
+  const result = create(overrides);
   if (!result.ok) throw new Error(result.error.message);
   return result.value;
 }
@@ -102,16 +102,16 @@ export async function takeEvents(): Promise<readonly unknown[]> {
   return events.splice(0).map((event) => ('prefix' in event ? [event.type, event.prefix] : event));
 }
 
-export function take(address: string, area = 'blocks'): void {
+export function claimAddress(address: string, area = 'blocks'): void {
   const attachment = join(runDir, bootId, 'attachments/pods/c1:eth0');
   mkdirSync(attachment, { recursive: true });
   symlinkSync(`default 10.0.1.0_26 ${address} `, join(attachment, claim));
-  mkdirSync(join(pods, area, '10.0.1.0_26', address));
-  symlinkSync('pods/c1:eth0', join(pods, area, '10.0.1.0_26', address, claim));
+  mkdirSync(join(poolDir, area, '10.0.1.0_26', address));
+  symlinkSync('pods/c1:eth0', join(poolDir, area, '10.0.1.0_26', address, claim));
 }
 
-export function free(address: string, area: string): void {
-  rmSync(join(pods, area, '10.0.1.0_26', address), { recursive: true, force: true });
+export function releaseAddress(address: string, area: string): void {
+  rmSync(join(poolDir, area, '10.0.1.0_26', address), { recursive: true, force: true });
 }
 
 export const published: readonly string[] = ['published', '10.0.1.0/26'];
@@ -119,7 +119,7 @@ export const withdrawn: readonly string[] = ['withdrawn', '10.0.1.0/26'];
 export const wiped: readonly string[] = ['wiped', '10.0.1.0/26'];
 
 /** Wraps the real files, and calls `before` with the path ahead of each operation. */
-export function watched(before: (path: string) => void): Files {
+export function spyOnFiles(before: (path: string) => void): Files {
   const entries = Object.entries(nodeFiles).map(([name, call]) => [
     name,
     (...args: readonly string[]) => {
@@ -131,7 +131,7 @@ export function watched(before: (path: string) => void): Files {
 }
 
 /** Files and notes that stop working after so many changes, as if the agent were killed there. */
-function dying(changes: number): { readonly files: Files; readonly notes: NoteStore } {
+function crashAfter(changes: number): { readonly files: Files; readonly notes: NoteStore } {
   let left = changes;
   const change =
     <A extends readonly unknown[], R>(call: (...args: A) => R) =>
@@ -156,14 +156,14 @@ function dying(changes: number): { readonly files: Files; readonly notes: NoteSt
   return { files, notes: { notes: (prefix) => notes.notes(prefix), putNotes } };
 }
 
-export function until(changes: number, action: (run: RunDirectory) => void): boolean {
+export function runUntilCrash(changes: number, action: (run: RunDirectory) => void): boolean {
   try {
-    action(start(dying(changes)));
+    action(start(crashAfter(changes)));
     return true;
   } catch {
     return false;
   } finally {
-    for (const run of open.splice(0)) {
+    for (const run of openRunDirs.splice(0)) {
       try {
         run.stop();
       } catch {}

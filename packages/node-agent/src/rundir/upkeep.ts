@@ -35,7 +35,7 @@ export interface UpkeepContext {
 const sweepStepsPerMinute = 2_500;
 const maxSweepMinutes = 10;
 
-const nothing: Swept = { entries: 0, leftovers: 0 };
+const nothingSwept: Swept = { entries: 0, leftovers: 0 };
 
 /** The periodic cleanup of the run directory. */
 export interface Upkeep {
@@ -45,8 +45,8 @@ export interface Upkeep {
   runPeriodic(): Promise<void>;
   /** Removes the files that interrupted plugin calls left, without looking for leaks. */
   sweep(): void;
-  /** Collects leaks and garbage now, for `addr gc`. With `isDry`, it only reports the leaks. */
-  collect(isDry: boolean): Promise<GcReport>;
+  /** Collects leaks and garbage now, for `addr gc`. With `isDryRun`, it only reports the leaks. */
+  collect(isDryRun: boolean): Promise<GcReport>;
   /** Stops the background cleanup. A running call of `collect` continues. */
   stop(): void;
 }
@@ -96,7 +96,7 @@ export function createUpkeep(context: UpkeepContext): Upkeep {
       await repaired;
       await context.onScan?.();
       const found = await leaks.check(dryRun);
-      return { dryRun, leaks: found, swept: dryRun ? nothing : await inTurns(sweepAll()) };
+      return { dryRun, leaks: found, swept: dryRun ? nothingSwept : await inTurns(sweepAll()) };
     },
     stop() {
       isStopped = true;

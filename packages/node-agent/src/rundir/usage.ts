@@ -13,18 +13,21 @@ import type { BlockContext } from './blocks.ts';
 import { keyOf } from './requests.ts';
 
 /** A block as it was found in the run directory. */
-export interface Lying extends BlockUsage {
+export interface ObservedBlock extends BlockUsage {
   readonly area: Area;
   readonly isMarked: boolean;
 }
 
 /** True if plugins can allocate from the block. */
-export function isOpen({ area, isMarked }: Lying): boolean {
+export function isOpen({ area, isMarked }: ObservedBlock): boolean {
   return area === 'blocks' && isMarked;
 }
 
 /** A block's row in a usage report. */
-export function reportOf({ pool, prefix, used, previous }: Lying, isOpenNow: boolean): BlockUsage {
+export function reportOf(
+  { pool, prefix, used, previous }: ObservedBlock,
+  isOpenNow: boolean,
+): BlockUsage {
   return { pool, prefix, used, ...(previous && { previous }), ...(isOpenNow && { isOpen: true }) };
 }
 
@@ -32,7 +35,7 @@ export function reportOf({ pool, prefix, used, previous }: Lying, isOpenNow: boo
  * Returns a function that filters usage reports. It passes a report to `report` only if the list of blocks or a count of
  * addresses differs from the previous report, or if a block has opened.
  */
-export function usageTeller(
+export function createUsageReporter(
   report: (blocks: readonly BlockUsage[]) => void,
 ): (blocks: readonly BlockUsage[]) => void {
   let lastCounts = '[]';
@@ -47,24 +50,24 @@ export function usageTeller(
 }
 
 /** The blocks of all pools that can be read, by `keyOf`. */
-export function seenBlocks(context: BlockContext): ReadonlyMap<string, Lying> {
+export function readableBlocks(context: BlockContext): ReadonlyMap<string, ObservedBlock> {
   const pools = listPools(context.files, context.place);
   const blocks = (typeof pools === 'string' ? [] : pools).flatMap((pool) => {
-    const there = blocksOf(context, pool);
-    return there.ok ? there.value : [];
+    const listed = blocksOf(context, pool);
+    return listed.ok ? listed.value : [];
   });
   return new Map(blocks.map((each) => [keyOf(each), each]));
 }
 
 /** The blocks of all pools. Refuses with `run-directory` if one pool cannot be read. */
-export function allBlocks(context: BlockContext): Result<readonly Lying[]> {
+export function allBlocks(context: BlockContext): Result<readonly ObservedBlock[]> {
   const pools = listPools(context.files, context.place);
-  if (typeof pools === 'string') return unreadable(context.place.boot, pools);
-  const byPool: (readonly Lying[])[] = [];
+  if (typeof pools === 'string') return refuseUnreadable(context.place.boot, pools);
+  const byPool: (readonly ObservedBlock[])[] = [];
   for (const pool of pools) {
-    const there = blocksOf(context, pool);
-    if (!there.ok) return there;
-    byPool.push(there.value);
+    const listed = blocksOf(context, pool);
+    if (!listed.ok) return listed;
+    byPool.push(listed.value);
   }
   return ok(byPool.flat());
 }
@@ -72,11 +75,11 @@ export function allBlocks(context: BlockContext): Result<readonly Lying[]> {
 function blocksOf(
   { files, place, previous }: BlockContext,
   pool: string,
-): Result<readonly Lying[]> {
-  const there = blockUsage(files, place, pool);
-  if (typeof there === 'string') return unreadable(poolPath(place, pool), there);
+): Result<readonly ObservedBlock[]> {
+  const listed = blockUsage(files, place, pool);
+  if (typeof listed === 'string') return refuseUnreadable(poolPath(place, pool), listed);
   return ok(
-    there.map(({ block, area, used, isMarked }) => {
+    listed.map(({ block, area, used, isMarked }) => {
       const prefix = formatPrefix(block);
       const count = previous?.get(pool)?.get(prefix);
       return { pool, prefix, area, used, isMarked, ...(count && { previous: count }) };
@@ -84,11 +87,11 @@ function blocksOf(
   );
 }
 
-function unreadable(path: string, error: FileErrorCode): Result<never> {
-  const meaning =
+function refuseUnreadable(path: string, error: FileErrorCode): Result<never> {
+  const consequence =
     'so the addresses that containers of this host use are unknown; nothing was changed';
   return refuse(
     'run-directory',
-    `Cannot read ${path}: ${error}, ${meaning}. Repair that directory.`,
+    `Cannot read ${path}: ${error}, ${consequence}. Repair that directory.`,
   );
 }

@@ -48,7 +48,7 @@ function wait(times: readonly number[], request = 'p'): () => readonly number[] 
 
 function open(block: string): void {
   publishBlock(files, place, 'p', prefixOf(block));
-  waiters.afterChange();
+  waiters.onBlockChange();
 }
 
 test('the agent counts waiting ADDs, and wakes one for each free address, oldest first', () => {
@@ -108,7 +108,7 @@ test('a survey that finds the pool full wakes, once, the ADDs that were waiting 
   const woken = wait([10, 30]);
   waiters.check([plain]);
   const notes = { p: { shortage: { kind: 'full', checkedMs: 20, wish: exclusionsHash([]) } } };
-  waiters.setNotes(notes);
-  waiters.setNotes(notes);
+  waiters.setPoolStatus(notes);
+  waiters.setPoolStatus(notes);
   expect(woken()).toEqual([1, 0]);
 });

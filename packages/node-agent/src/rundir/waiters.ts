@@ -14,7 +14,7 @@ import {
   type TicketName,
   ticketsPath,
 } from '@hedgerow/core/internal/noSpace';
-import { vmWaiting } from './handover.ts';
+import { takeWaitingVm } from './handover.ts';
 
 /** What `Waiters` needs. */
 export interface WaitersContext {
@@ -29,27 +29,27 @@ export interface WaitersContext {
 }
 
 /** A ticket that the agent has seen. */
-interface Seen {
+interface TrackedTicket {
   readonly ticket: TicketName | undefined;
   /** When the agent first saw the ticket, or last renewed it. The ticket's expiry counts from this time. */
-  firstMs: number;
-  wokenMs: number;
+  leaseStartMs: number;
+  wokenAtMs: number;
   /** When the agent last repeated this ticket's request for a specific address to the reducer. */
-  repeatedMs?: number;
+  repeatedAtMs?: number;
   /** The last kind of shortage for which the agent woke this ticket's ADD. */
   shortage?: string;
 }
 
-type Queued = Seen & { readonly ticket: TicketName };
+type QueuedTicket = TrackedTicket & { readonly ticket: TicketName };
 
 const checkIntervalMs = 100;
 /**
  * The shorter pause before the first check after a block opens. The reducer seeks more space only once it sees that
  * block in use.
  */
-const afterOpeningMs = 20;
+const delayAfterOpenMs = 20;
 /** A waiter that found nothing when it was woken is woken again after this time, or when a block opens. */
-const wakeAgainMs = 250;
+const wakeIntervalMs = 250;
 /**
  * The agent removes a ticket after this time, so that the tickets of killed processes stop counting. A pipe with a
  * reader is exempt. An ADD that is still waiting creates its ticket again.
@@ -61,8 +61,8 @@ export class Waiters {
   readonly #context: WaitersContext;
   /** The requests for space that tickets refer to, by name. */
   readonly #requests = new Map<string, SpaceWish>();
-  #seen = new Map<string, Seen>();
-  #notes: AgentFile['pools'] = {};
+  #tickets = new Map<string, TrackedTicket>();
+  #poolStatus: AgentFile['pools'] = {};
   #timer: NodeJS.Timeout | undefined;
 
   constructor(context: WaitersContext) {
@@ -70,35 +70,36 @@ export class Waiters {
   }
 
   /**
-   * Wakes the waiting ADDs that can get an address, and reports requests for space to the reducer. `fresh` has the
+   * Wakes the waiting ADDs that can get an address, and reports requests for space to the reducer. `newRequests` has the
    * requests that have just arrived. `hasOpened` is true if a block has just opened or closed.
    */
-  check(fresh: readonly FoundWish[] = [], hasOpened = false): void {
+  check(newRequests: readonly FoundWish[] = [], hasOpened = false): void {
     const { reportUsage, onRequest } = this.#context;
     this.stop();
-    for (const { name, ...request } of fresh) this.#requests.set(name, request);
+    for (const { name, ...request } of newRequests) this.#requests.set(name, request);
     // Report the blocks' usage before counting tickets. In the other order, an ADD that finishes in between would count
     // both as waiting and as allocated.
     const isAnyCounted = [...this.#requests.values()].some(({ requested }) => !requested);
     if (hasOpened || isAnyCounted) reportUsage();
     const queues = this.#queues();
-    const freshNames = new Set(fresh.map(({ name }) => name));
+    const freshNames = new Set(newRequests.map(({ name }) => name));
     for (const [name, request] of this.#requests) {
       const queue = queues.get(name) ?? [];
       if (queue.length === 0) this.#requests.delete(name);
       // Skip a known request for a specific address: it cannot succeed until a block opens.
-      if (request.requested && fresh.length > 0 && !hasOpened && !freshNames.has(name)) continue;
-      const isShort = queue.length > 0 && this.#serve(request, queue, hasOpened);
-      const isCounted = request.requested === undefined && queue.length > 0;
-      if (freshNames.has(name) || (isShort && (isCounted || this.#isRepeatDue(queue))))
+      if (request.requested && newRequests.length > 0 && !hasOpened && !freshNames.has(name))
+        continue;
+      const isStarved = queue.length > 0 && this.#serve(request, queue, hasOpened);
+      const reportsCount = request.requested === undefined && queue.length > 0;
+      if (freshNames.has(name) || (isStarved && (reportsCount || this.#isRepeatDue(queue))))
         onRequest(
-          isCounted
+          reportsCount
             ? { ...request, count: queue.length }
-            : { ...request, ...vmWaiting(this.#context, request) },
+            : { ...request, ...takeWaitingVm(this.#context, request) },
         );
     }
-    const countMs = hasOpened ? afterOpeningMs : checkIntervalMs;
-    const pauseMs = isAnyCounted ? countMs : checkIntervalMs * this.#requests.size;
+    const countDelayMs = hasOpened ? delayAfterOpenMs : checkIntervalMs;
+    const pauseMs = isAnyCounted ? countDelayMs : checkIntervalMs * this.#requests.size;
     if (this.#requests.size > 0) this.#timer = setTimeout(() => this.check(), pauseMs).unref();
   }
 
@@ -106,16 +107,17 @@ export class Waiters {
    * True if a waiting ADD's request for a specific address should be passed to the reducer again. Repeating every
    * request at every check would take quadratic time.
    */
-  #isRepeatDue([first]: readonly Queued[]): boolean {
+  #isRepeatDue([first]: readonly QueuedTicket[]): boolean {
     const nowMs = this.#context.nowMs();
     const pauseMs = 2 * checkIntervalMs * this.#requests.size;
-    if (first === undefined || nowMs - (first.repeatedMs ?? first.firstMs) < pauseMs) return false;
-    first.repeatedMs = nowMs;
+    if (first === undefined || nowMs - (first.repeatedAtMs ?? first.leaseStartMs) < pauseMs)
+      return false;
+    first.repeatedAtMs = nowMs;
     return true;
   }
 
   /** Serves the waiting ADDs again. Call it after a block has opened or closed. */
-  afterChange(): void {
+  onBlockChange(): void {
     this.check([], true);
   }
 
@@ -123,12 +125,12 @@ export class Waiters {
    * Receives the pool entries that were just written to agent.json. If an entry reports that no address is available
    * for a waiting ADD, that ADD is woken, once for each change in the kind of shortage.
    */
-  setNotes(notes: AgentFile['pools']): void {
-    this.#notes = notes;
-    if (!Object.values(notes).some(({ shortage }) => shortage !== undefined)) return;
+  setPoolStatus(pools: AgentFile['pools']): void {
+    this.#poolStatus = pools;
+    if (!Object.values(pools).some(({ shortage }) => shortage !== undefined)) return;
     for (const [name, request] of this.#requests) {
-      const queue = [...this.#seen.values()].filter(
-        (each): each is Queued => each.ticket?.requestName === name,
+      const queue = [...this.#tickets.values()].filter(
+        (each): each is QueuedTicket => each.ticket?.requestName === name,
       );
       this.#notifyShortage(request, queue);
     }
@@ -136,7 +138,7 @@ export class Waiters {
 
   /** Wakes every waiter, because pools have changed. */
   wakeAll(): void {
-    for (const name of this.#seen.keys()) this.#wake(name);
+    for (const name of this.#tickets.keys()) this.#wake(name);
   }
 
   /** Stops the timer. */
@@ -145,55 +147,59 @@ export class Waiters {
   }
 
   /** The tickets of each request, the longest waiting first. */
-  #queues(): ReadonlyMap<string, readonly Queued[]> {
+  #queues(): ReadonlyMap<string, readonly QueuedTicket[]> {
     const { files, place } = this.#context;
     const nowMs = this.#context.nowMs();
     const names = files.readdir(ticketsPath(place));
-    const before = this.#seen;
-    this.#seen = new Map();
-    const queues = new Map<string, Queued[]>();
+    const before = this.#tickets;
+    this.#tickets = new Map();
+    const queues = new Map<string, QueuedTicket[]>();
     for (const name of typeof names === 'string' ? [] : names) {
-      const seen = before.get(name) ?? {
+      const tracked = before.get(name) ?? {
         ticket: parseTicketName(name),
-        firstMs: nowMs,
-        wokenMs: Number.NEGATIVE_INFINITY,
+        leaseStartMs: nowMs,
+        wokenAtMs: Number.NEGATIVE_INFINITY,
       };
-      const isKnown = seen.ticket !== undefined && this.#requests.has(seen.ticket.requestName);
+      const isKnown =
+        tracked.ticket !== undefined && this.#requests.has(tracked.ticket.requestName);
       // Expire a ticket early if the agent does not know its request for space, as after a restart. The waiting plugin
       // then repeats the request.
-      const isDue = nowMs - seen.firstMs >= (isKnown ? leaseMs : wakeAgainMs);
+      const isDue = nowMs - tracked.leaseStartMs >= (isKnown ? leaseMs : wakeIntervalMs);
       const isExpired = isDue && !(isKnown && hasReader(`${ticketsPath(place)}/${name}`));
-      if (isDue) seen.firstMs = nowMs;
+      if (isDue) tracked.leaseStartMs = nowMs;
       if (isExpired) this.#wake(name, true);
-      else this.#seen.set(name, seen);
-      if (isExpired || seen.ticket === undefined) continue;
-      const queue = queues.get(seen.ticket.requestName) ?? [];
-      queue.push(seen as Queued);
-      queues.set(seen.ticket.requestName, queue);
+      else this.#tickets.set(name, tracked);
+      if (isExpired || tracked.ticket === undefined) continue;
+      const queue = queues.get(tracked.ticket.requestName) ?? [];
+      queue.push(tracked as QueuedTicket);
+      queues.set(tracked.ticket.requestName, queue);
     }
     for (const queue of queues.values()) queue.sort((a, b) => a.ticket.sinceMs - b.ticket.sinceMs);
     return queues;
   }
 
   /** Wakes one waiting ADD for each free address. Returns true if there are too few addresses for all of them. */
-  #serve(request: SpaceWish, queue: readonly Queued[], hasOpened: boolean): boolean {
+  #serve(request: SpaceWish, queue: readonly QueuedTicket[], hasOpened: boolean): boolean {
     const { files, place } = this.#context;
     const nowMs = this.#context.nowMs();
     // Allow more time in a long queue, where most ADDs that were woken are still waiting for the CPU.
-    const againMs = Math.max(wakeAgainMs, 5 * queue.length);
+    const intervalMs = Math.max(wakeIntervalMs, 5 * queue.length);
     let free = countFreeForRequest(files, place, request);
     this.#notifyShortage(request, queue);
     for (const each of queue) {
       if (free <= 0) return true;
-      const isDue = hasOpened || nowMs - each.wokenMs >= againMs;
-      if (isDue) each.wokenMs = nowMs;
+      const isDue = hasOpened || nowMs - each.wokenAtMs >= intervalMs;
+      if (isDue) each.wokenAtMs = nowMs;
       if (!isDue || this.#wake(each.ticket.name)) free -= 1;
     }
     return false;
   }
 
-  #notifyShortage({ pool, excluded = [], requested }: SpaceWish, queue: readonly Queued[]): void {
-    const shortage = this.#notes[pool]?.shortage;
+  #notifyShortage(
+    { pool, excluded = [], requested }: SpaceWish,
+    queue: readonly QueuedTicket[],
+  ): void {
+    const shortage = this.#poolStatus[pool]?.shortage;
     if (shortage === undefined || requested !== undefined) return;
     if (shortage.wish !== exclusionsHash(excluded.map(prefixOf))) return;
     for (const each of queue) {
@@ -203,10 +209,10 @@ export class Waiters {
     }
   }
 
-  #wake(name: string, removes = false): boolean {
+  #wake(name: string, shouldRemove = false): boolean {
     const { files, place } = this.#context;
     const path = `${ticketsPath(place)}/${name}`;
-    const isWoken = wake(path, removes);
+    const isWoken = wake(path, shouldRemove);
     if (!isWoken) files.unlink(path);
     return isWoken;
   }
@@ -225,13 +231,13 @@ function hasReader(path: string): boolean {
 }
 
 /** Writes a byte to a ticket. Returns false if it is gone, or is a pipe whose reader was killed. */
-function wake(path: string, removes: boolean): boolean {
+function wake(path: string, shouldRemove: boolean): boolean {
   const { O_WRONLY, O_APPEND, O_NONBLOCK, O_NOFOLLOW } = constants;
   try {
     const fd = openSync(path, O_WRONLY | O_APPEND | O_NONBLOCK | O_NOFOLLOW);
     try {
       // Unlink before waking, so that the waiter finds its ticket gone.
-      if (removes) unlinkSync(path);
+      if (shouldRemove) unlinkSync(path);
       writeSync(fd, '.');
     } finally {
       closeSync(fd);

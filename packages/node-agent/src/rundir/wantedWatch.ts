@@ -15,46 +15,46 @@ import type { FoundWish } from '@hedgerow/core/internal/noSpace';
 import { oncePerTurn } from '../support/turns.ts';
 
 /** Watches the run directory for the plugins' requests for space. */
-export interface WantedWatch {
+export interface RequestWatch {
   /** Checks for requests now, without waiting for an event. */
   check(): void;
   stop(): void;
 }
 
-const fallbackMs = 100;
+const pollIntervalMs = 100;
 
 /**
- * Removes the requests that it finds, and passes them to `onWanted`. Calls `onNames` after the ADD of a sticky name.
+ * Removes the requests that it finds, and passes them to `onRequests`. Calls `onNamesChanged` after the ADD of a sticky name.
  */
-export function watchWanted(
+export function watchBlockRequests(
   files: Files,
   place: RunPlace,
-  onWanted: (requests: readonly FoundWish[]) => void,
-  onNames?: () => void,
-): WantedWatch {
+  onRequests: (requests: readonly FoundWish[]) => void,
+  onNamesChanged?: () => void,
+): RequestWatch {
   let watcher: FSWatcher | undefined;
   let timer: NodeJS.Timeout | undefined;
 
   function check(): void {
-    if (files.rmdir(namesChangedPath(place)) === undefined) onNames?.();
+    if (files.rmdir(namesChangedPath(place)) === undefined) onNamesChanged?.();
     const requests = readWanted(files, place);
     if (typeof requests === 'string' || requests.length === 0) return;
     // Remove the requests before handling them, so that one which arrives meanwhile is seen as new.
     for (const { name } of requests) clearWanted(files, place, name);
-    onWanted(requests);
+    onRequests(requests);
   }
-  function fallBack(): void {
+  function startPolling(): void {
     watcher?.close();
     watcher = undefined;
-    timer ??= setInterval(check, fallbackMs).unref();
+    timer ??= setInterval(check, pollIntervalMs).unref();
   }
   try {
     // Each ADD of a burst causes an event, so handle them together.
     const checkSoon = oncePerTurn(() => watcher !== undefined && check());
     watcher = watch(wantedPath(place), checkSoon).unref();
-    watcher.on('error', fallBack);
+    watcher.on('error', startPolling);
   } catch {
-    fallBack();
+    startPolling();
   }
   check();
   return {

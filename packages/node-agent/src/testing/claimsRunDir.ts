@@ -50,10 +50,10 @@ import { type BlockStock, countFreeByBlock } from '@hedgerow/core/internal/noSpa
 import type { PoolsByName } from '@hedgerow/core/membership';
 import type { Pool } from '@hedgerow/core/pool';
 import type { Disk, Machine, RunDir, RunDirParts, RunEvent } from '@hedgerow/core/testing';
-import { type NoteStore, readBlockNotes } from '../rundir/blockNotes.ts';
+import { type NoteStore, readBlockJournal } from '../rundir/blockNotes.ts';
 import type { BlockContext } from '../rundir/blocks.ts';
 import { DurableAddresses } from '../rundir/durable.ts';
-import { vmWaiting } from '../rundir/handover.ts';
+import { takeWaitingVm } from '../rundir/handover.ts';
 import { type BlockKeeper, createBlockKeeper } from '../rundir/keeper.ts';
 import { acceptLost, lostBlocks } from '../rundir/loss.ts';
 import { withRequest } from './requests.ts';
@@ -67,7 +67,7 @@ function attachmentOf(container: string): Attachment {
 }
 
 /** Stores the block journal on the simulated disk. Writes fail while the disk is full. */
-function noteStore(disk: Disk): Parameters<typeof readBlockNotes>[0] {
+function noteStore(disk: Disk): Parameters<typeof readBlockJournal>[0] {
   return {
     notes: () => ok(disk.notes),
     putNotes(changes) {
@@ -196,7 +196,7 @@ export class ClaimsRunDir implements RunDir {
     this.layOut();
     this.keeper = this.newKeeper();
     this.isDirty = true;
-    return must(this.keeper.find());
+    return must(this.keeper.discover());
   }
 
   setPools(pools: PoolsByName): void {
@@ -285,7 +285,7 @@ export class ClaimsRunDir implements RunDir {
             const prefix = requested && `${formatAddress(requested)}/${bitsOf(requested.family)}`;
             const blockRequest = prefix && { pool: pool.name, requested: prefix };
             if (blockRequest)
-              more?.awaited.push({ ...blockRequest, ...vmWaiting(this.context, blockRequest) });
+              more?.awaited.push({ ...blockRequest, ...takeWaitingVm(this.context, blockRequest) });
             else if (more) more.lacking = pool.name;
             return false;
           },
@@ -348,7 +348,7 @@ export class ClaimsRunDir implements RunDir {
    */
   acceptLoss(): void {
     const { context, keeper } = this;
-    const lost = lostBlocks(context, keeper.known());
+    const lost = lostBlocks(context, keeper.trackedBlocks());
     must(acceptLost(context, lost));
     keeper.lossAccepted(lost);
     this.isDirty = true;
@@ -385,7 +385,7 @@ export class ClaimsRunDir implements RunDir {
       });
       this.durable.load(disk.register.estate);
     }
-    this.durable.stored(disk.register.estate);
+    this.durable.onRegisterStored(disk.register.estate);
     return this.durable;
   }
 
@@ -449,7 +449,7 @@ export class ClaimsRunDir implements RunDir {
         return store.putNotes(notes);
       },
     };
-    const notes = readBlockNotes(watched, this.bootId, files, place);
+    const notes = readBlockJournal(watched, this.bootId, files, place);
     if (!notes.ok) throw new Error(notes.error.message);
     const prepare: BlockContext['prepare'] = (block, directory) =>
       this.node && this.durableOf(this.node)?.prepare(block, directory);

@@ -47,7 +47,7 @@ function stage(nodes: number, more: ClusterOptions = {}) {
   const run = owner.run as ClaimsRunDir;
   const claim = (char: string) =>
     run.claimDurable(char.repeat(12), 'default') ?? expect.fail('no free address');
-  const add = (char: string): void => run.durableOf(owner)?.change('bindDurable', claim(char));
+  const add = (char: string): void => run.durableOf(owner)?.queueChange('bindDurable', claim(char));
   for (const char of 'ab') {
     add(char);
     wait(2_000);
@@ -235,7 +235,8 @@ it('yields a disputed block only after its durable addresses are released, also 
     expect(other.replica?.rulings.waiting).toMatchObject([{ missing: [owner.member] }]);
   }
   const durable = run.durableOf(owner);
-  for (const binding of durable?.bound.values() ?? []) durable?.change('unbindDurable', binding);
+  for (const binding of durable?.bound.values() ?? [])
+    durable?.queueChange('unbindDurable', binding);
   wait(120_000);
   expect(other.replica?.rulings.standing).toEqual(ruling.stands);
 });

@@ -57,7 +57,7 @@ function serve(node: Machine, random: Random | undefined): void {
     }
     if (random && !isOver && !node.isLeaving) call(node, durable, random);
   }
-  durable.settle();
+  durable.reconcileSlice();
   if (isBusy || isOver || cluster.nowMs % 5_000 < everyMs) node.pollSoon(1_000);
 }
 
@@ -68,22 +68,22 @@ function call(node: Machine, durable: DurableAddresses, random: Random): void {
   const pool = cluster.poolNames[random.below(cluster.poolNames.length)] ?? '';
   const id = durableId({ key, pool });
   if (!state || !replica || durable.pending.has(id)) return;
-  const bound = durable.boundTo({ key, pool }).at(-1);
+  const bound = durable.bindingsForName({ key, pool }).at(-1);
   if (bound) return release(node, durable, bound);
   if (
     (node.featureLevel ?? 0) < durableLevel ||
     !checkLevel({ env: { replica }, shell: { state } }, durableLevel, '').ok
   )
     return;
-  durable.name([id], name);
+  durable.storeName([id], name);
   durable.reconcile(id);
   const claimed = (node.run as ClaimsRunDir).claimDurable(key, pool);
-  if (claimed) durable.change('bindDurable', claimed);
+  if (claimed) durable.queueChange('bindDurable', claimed);
 }
 
 function release(node: Machine, durable: DurableAddresses, binding: DurableBinding): void {
   noteRelease(node, binding);
-  durable.change('unbindDurable', binding);
+  durable.queueChange('unbindDurable', binding);
 }
 
 /**

@@ -49,8 +49,10 @@ function stage(size: number, more: ClusterOptions = {}) {
   const add = (node: SimNode, name: string): void => {
     const run = node.run as ClaimsRunDir;
     const key = durableKey(name);
-    run.durableOf(node)?.name([durableId({ key, pool: 'default' })], name);
-    run.durableOf(node)?.change('bindDurable', run.claimDurable(key, 'default') ?? expect.fail());
+    run.durableOf(node)?.storeName([durableId({ key, pool: 'default' })], name);
+    run
+      .durableOf(node)
+      ?.queueChange('bindDurable', run.claimDurable(key, 'default') ?? expect.fail());
     wait(2_000);
   };
   const leave = (): void => {

@@ -81,7 +81,7 @@ export function addressMethods(
   };
 }
 
-/** Releases an address on this node. Refusals: `address`, `unknown`, and those of `releaseHeld`. */
+/** Releases an address on this node. Refusals: `address`, `unknown`, and those of `releaseAllocation`. */
 function releaseAddress(
   parts: Pick<Parts, 'pools' | 'env' | 'shell' | 'findings' | 'runDirectory' | 'probeExempt'>,
   watchers: Watchers,

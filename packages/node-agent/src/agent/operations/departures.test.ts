@@ -75,7 +75,7 @@ function node(gone: readonly string[] = []) {
     log: { info: () => {} },
     register,
     pools: [{ name: 'default' }],
-    runDirectory: { found: () => ok([]), problems: () => [], setReadiness: () => {} },
+    runDirectory: { discoverBlocks: () => ok([]), problems: () => [], setReadiness: () => {} },
   } as unknown as Parts;
   return { parts, told };
 }

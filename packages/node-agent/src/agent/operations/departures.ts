@@ -274,7 +274,7 @@ export function leave(
     detach(tasks.kernel.check().then(() => handOver(parts)));
   }
   if (mustRelease)
-    for (const binding of bound.values()) parts.durable.change('unbindDurable', binding);
+    for (const binding of bound.values()) parts.durable.queueChange('unbindDurable', binding);
   tasks.durable.check();
   return ok(leaveReport(parts));
 }

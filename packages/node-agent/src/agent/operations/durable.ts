@@ -134,7 +134,7 @@ export function durableMethods(
       // Also match by the key of the binding, because an heir may have inherited that key without the name.
       const key = query.name === undefined ? '' : durableKey(query.name);
       const hasKey = (pool: string, address: string): boolean =>
-        parts.durable.boundTo({ key, pool }).map(addressOf).includes(address);
+        parts.durable.bindingsForName({ key, pool }).map(addressOf).includes(address);
       const allocations = all.value.filter(
         ({ name, pool, address }) =>
           (name === (query.name ?? name) || (name === undefined && hasKey(pool, address))) &&
@@ -156,11 +156,11 @@ async function allocate(call: CallContext, request: DurableRequest): Outcome {
   const isPossible = (): boolean =>
     ids.every((id) => durable.bound.has(id)) || hasConfirmedQuorum(shell.state);
   return runExclusively(call, ids, isPossible, async () => {
-    const nameStored = durable.name(ids, request.name);
+    const nameStored = durable.storeName(ids, request.name);
     if (!nameStored.ok && !ids.every((id) => durable.bound.has(id))) return nameStored;
     const claimed = await claimMissing(call, slots, request);
     if (!claimed.ok) return claimed;
-    for (const binding of claimed.value) durable.change('bindDurable', binding);
+    for (const binding of claimed.value) durable.queueChange('bindDurable', binding);
     if (request.adopt) forgetForeignMachines(call, slots);
     if (!(await untilStored(call, ids))) return refuse('unconfirmed', unconfirmedMessage);
     const bindings = ids.flatMap((id) => durable.bound.get(id) ?? []);
@@ -196,10 +196,10 @@ async function runExclusively(
 ): Outcome {
   const { durable, shell } = parts;
   const isBusy = (): boolean =>
-    ids.some((id) => durable.claiming.has(id) || durable.pending.has(id));
+    ids.some((id) => durable.claimingIds.has(id) || durable.pending.has(id));
   const tryLock = (): boolean => {
     if (!mayChangeDurable(shell.state) || isBusy() || !isPossible()) return false;
-    for (const id of ids) durable.claiming.add(id);
+    for (const id of ids) durable.claimingIds.add(id);
     return true;
   };
   if (!(await waitUntil(tryLock)))
@@ -214,7 +214,7 @@ async function runExclusively(
     return await work();
   } finally {
     for (const id of ids) {
-      durable.claiming.delete(id);
+      durable.claimingIds.delete(id);
       durable.recheck(id);
     }
     tasks.durable.check();
@@ -264,7 +264,7 @@ function parseSlots(
  * first. A name has several only after an inheritance.
  */
 function withInherited({ durable }: Dependencies, slot: PoolSlot): PoolSlot {
-  const all = durable.boundTo({ key: slot.key, pool: slot.pool.name });
+  const all = durable.bindingsForName({ key: slot.key, pool: slot.pool.name });
   const chosen = all.find((each) => slot.requested.includes(addressOf(each))) ?? all[0];
   return chosen ? { ...slot, id: durableId(chosen), key: chosen.key } : slot;
 }
@@ -352,14 +352,14 @@ async function release(
     pools.includes(each.pool) && (text === undefined || addressOf(each) === text);
   const ids = name
     ? slots.value.flatMap(({ id, key, pool }) => [
-        ...new Set([id, ...durable.boundTo({ key, pool: pool.name }).map(durableId)]),
+        ...new Set([id, ...durable.bindingsForName({ key, pool: pool.name }).map(durableId)]),
       ])
     : [...durable.bound.values()].filter(matches).map(durableId);
   const isPossible = (): boolean => hasConfirmedQuorum(shell.state);
   return runExclusively(call, ids, isPossible, async () => {
     const bindings = ids.flatMap((id) => durable.bound.get(id) ?? []).filter(matches);
     const released = bindings.flatMap((each) => toAllocations(parts, each));
-    for (const binding of bindings) durable.change('unbindDurable', binding);
+    for (const binding of bindings) durable.queueChange('unbindDurable', binding);
     if (!(await untilStored(call, ids))) return refuse('unconfirmed', unconfirmedMessage);
     for (const binding of bindings) durable.reconcile(durableId(binding));
     return ok(released);

@@ -1,5 +1,5 @@
 import type { StatusMethods } from '../../contract/status.ts';
-import { takeAddNotes } from '../../rundir/index.ts';
+import { drainAddTimings } from '../../rundir/index.ts';
 import { runLocation } from '../runtime/assemble.ts';
 import { rewordStatus } from '../runtime/audience.ts';
 import { mapReport } from '../status/mapReport.ts';
@@ -43,6 +43,6 @@ export function statusMethods({ parts, stopSignal }: MethodContext): StatusMetho
     },
     journal: (after = 0) => journal.entriesAfter(after),
     counts: () => countsOf(parts),
-    takeAdds: () => takeAddNotes(runLocation(parts)),
+    takeAdds: () => drainAddTimings(runLocation(parts)),
   };
 }

@@ -15,7 +15,7 @@ import { nodeName } from '../../host/machine/told.ts';
 import { areSameNetworks, type HostNetwork, OwnForwarding } from '../../host/network/index.ts';
 import { signerOf, verify } from '../../identity/keys/index.ts';
 import {
-  type AddressPlace,
+  type AddressInBlock,
   absentRunDirectory,
   createRunDirectory,
   DurableAddresses,
@@ -225,14 +225,14 @@ function openRunDirectory(
     collectsLeaks: options.leakCollection !== 'off',
     onScan: scanHost,
     onEvent: orderedDispatcher(shell, scanHost),
-    onStoodStill: () => {
+    onSuspended: () => {
       log.warn(
         {},
         'this agent was suspended for a long time: allocation is paused until its guardians confirm that it still owns its blocks',
       );
       shell.dispatch({ type: 'stoodStill' });
     },
-    onTrouble: (problem) => logRunDirProblem(log, problem),
+    onWriteProblem: (problem) => logRunDirProblem(log, problem),
   });
 }
 
@@ -283,6 +283,6 @@ function createEnv(signatures: Signatures, replica: Replica): Env {
 }
 
 /** Where the run directory keeps an address of the pool. */
-export function addressLocation(pool: Pool, address: Address): AddressPlace {
+export function addressLocation(pool: Pool, address: Address): AddressInBlock {
   return { pool: pool.name, block: blockOf(bookPool(pool), address), address };
 }

@@ -28,7 +28,7 @@ export function checkNotLeft(parts: Pick<Parts, 'state' | 'runDirectory' | 'pool
   const left = state.store.note(leftNote);
   if (!left.ok) return left;
   if (left.value === undefined) return ok(undefined);
-  const found = runDirectory.found();
+  const found = runDirectory.discoverBlocks();
   if (!found.ok) return found;
   const blocks = found.value;
   for (const block of blocks) runDirectory.close(block);

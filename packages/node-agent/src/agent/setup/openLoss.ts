@@ -4,18 +4,18 @@ import { defaultRestMs, defaultRunDir, openPlace, runPlace } from '@hedgerow/cor
 import type { AgentOptions } from '../../contract/agent.ts';
 import { machineNamespaces, scanAddresses } from '../../host/leaks/index.ts';
 import {
-  createLoss,
-  type Loss,
+  createLossHandler,
+  type LossHandler,
   nodeFiles,
   prepareRoot,
-  readBlockNotes,
+  readBlockJournal,
   readBootId,
 } from '../../rundir/index.ts';
 import { openState, type State } from '../../store/index.ts';
 
 /** A state directory that is open for inspecting a wipe. No agent can start on it until `close` is called. */
 export interface OpenedLossHandler {
-  readonly loss: Loss;
+  readonly loss: LossHandler;
   readonly close: () => void;
 }
 
@@ -38,7 +38,7 @@ export function openLossHandler(
 function createLossFromState(
   { runDir = defaultRunDir, bootId = readBootId() }: Pick<AgentOptions, 'runDir' | 'bootId'>,
   { store }: State,
-): Result<Loss> {
+): Result<LossHandler> {
   const place = runPlace(runDir, bootId);
   if (place === undefined) return refuse('run-directory', `"${bootId}" is not a boot id.`);
   const files = nodeFiles;
@@ -50,11 +50,11 @@ function createLossFromState(
   }
   const register = store.loadRegister();
   if (!register.ok) return register;
-  const notes = readBlockNotes(store, bootId, files, place);
+  const notes = readBlockJournal(store, bootId, files, place);
   if (!notes.ok) return notes;
   const { holdings } = register.value.estate;
   return ok(
-    createLoss({
+    createLossHandler({
       context: {
         files,
         place,
@@ -65,7 +65,7 @@ function createLossFromState(
       },
       namespaces: machineNamespaces,
       inUse: scanAddresses,
-      known: () => holdings.filter(({ use }) => use === 'committed'),
+      trackedBlocks: () => holdings.filter(({ use }) => use === 'committed'),
       // There is no agent to notify. The next start reads the acceptance from the notes.
       onAccepted: () => undefined,
     }),

@@ -9,7 +9,7 @@ export function createDurableTask({ durable }: Parts): Tasks['durable'] {
   let retry: NodeJS.Timeout | undefined;
   const check: () => void = oncePerTurn(() => {
     if (isStopped) return;
-    if (durable.settle()) check();
+    if (durable.reconcileSlice()) check();
     clearTimeout(retry);
     if (durable.isWaiting) retry = setTimeout(check, 500);
     for (const wake of waiters) wake();

@@ -86,7 +86,7 @@ function storagePorts(parts: Dependencies, failedVotes: FailedVotes): StoragePor
         }),
       );
       if (!stored.ok || register === undefined) return stored;
-      parts.durable.stored(register.estate);
+      parts.durable.onRegisterStored(register.estate);
       parts.reports.registerWrites++;
       return stored;
     },

@@ -37,7 +37,7 @@ export function logAllocations(parts: Parts): Task {
       yield* steps;
       isFailing = false;
     } catch {
-      if (!isFailing) log.gap('lost');
+      if (!isFailing) log.reportGap('lost');
       isFailing = true;
     }
   }

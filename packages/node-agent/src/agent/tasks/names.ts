@@ -69,7 +69,7 @@ export function watchNames(parts: Parts): Tasks['names'] {
     if (!stored.ok) parts.log.warn({}, `cannot store the sticky names: ${stored.error.message}`);
   }
   return {
-    start: () => parts.runDirectory.onNames(check),
+    start: () => parts.runDirectory.onNamesChanged(check),
     check,
     changed() {
       if (isStopped) return;

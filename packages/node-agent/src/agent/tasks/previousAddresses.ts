@@ -4,7 +4,7 @@ import { previousPath } from '@hedgerow/core/internal/previous';
 import { announceMac } from '../../host/network/routes/announceMac.ts';
 import {
   claimedNames,
-  claimsStamp,
+  claimsFingerprint,
   nodeFiles as files,
   noBootId,
   PreviousAddresses,
@@ -42,7 +42,7 @@ export function keepPreviousAddresses(parts: Parts): Task {
       files.lstat(previousPath(place, name)),
       hasReserve(name),
     ]);
-    const fingerprint = JSON.stringify(poolStamps) + (yield* claimsStamp(files, place));
+    const fingerprint = JSON.stringify(poolStamps) + (yield* claimsFingerprint(files, place));
     if (fingerprint === lastFingerprint && performance.now() - updatedMs < refreshIntervalMs)
       return;
     [lastFingerprint, updatedMs] = [fingerprint, performance.now()];

@@ -15,7 +15,7 @@ import {
 } from '@hedgerow/core/address';
 import { withoutTaskId } from '@hedgerow/core/internal/podNames';
 import type { Allocation, Allocator, OpenPoolInfo, Wish } from '../../allocator/index.ts';
-import { noteAdd } from '../../rundir/addNotes.ts';
+import { recordAddTiming } from '../../rundir/addNotes.ts';
 import { blockAvailability } from '../restart/retry.ts';
 import type { Reservations } from './kept.ts';
 import { fitsPool, isLegacyNetwork, type PoolId, parsePoolId } from './poolId.ts';
@@ -138,7 +138,10 @@ async function allocateAddress(
   });
   if (isUnknown)
     state.unnamedContainers.noteAnswer(allocated.ok ? allocated.value[0]?.address : undefined);
-  noteAdd(state.allocator.runDir, { isGiven: allocated.ok, ms: performance.now() - startedAtMs });
+  recordAddTiming(state.allocator.runDir, {
+    isGiven: allocated.ok,
+    ms: performance.now() - startedAtMs,
+  });
   if (!allocated.ok) {
     const { code, message } = allocated.error;
     return isTemporary(state, code) ? refuseTemporarily(state, code, message) : allocated;

@@ -18,7 +18,7 @@ import {
 import { firstEstate, type Holding } from '@hedgerow/core/estate';
 import { decodeGenesis } from '@hedgerow/core/membership';
 import { authorityKeyPath, type Born, initCluster, joinCluster } from '../../agent/index.ts';
-import { nodeFiles, readBlockNotes } from '../../rundir/index.ts';
+import { nodeFiles, readBlockJournal } from '../../rundir/index.ts';
 import {
   databasePath,
   exportedSchema,
@@ -150,7 +150,7 @@ function fillDatabase(staging: string, { exported, bootId, runPaths }: OldNode):
     const isNamed = exported.name !== '' && exported.name !== hostname();
     const nameStored = store.putNotes(isNamed ? { [importedNameNote]: exported.name } : {});
     // Record the existing blocks in the block journal, so that the first start notices a wipe of the run directory.
-    return nameStored.ok ? readBlockNotes(store, bootId, nodeFiles, runPaths) : nameStored;
+    return nameStored.ok ? readBlockJournal(store, bootId, nodeFiles, runPaths) : nameStored;
   } finally {
     store.close();
   }
