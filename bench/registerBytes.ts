@@ -17,7 +17,7 @@ import {
   createVerify,
   signerOf,
 } from '../packages/node-agent/src/identity/keys/index.ts';
-import { toText } from '../packages/node-agent/src/store/registerRow.ts';
+import { encodeRegister } from '../packages/node-agent/src/store/registerRow.ts';
 
 const network = 'a'.repeat(64);
 const nonce = 'c'.repeat(32);
@@ -113,7 +113,7 @@ export function registerBytes(blocks: number, grantPartners: number): RegisterBy
     value: estateBytes(next.value).length,
     ask: encodeMessage({ type: 'register', ask }).length,
     answer: encodeMessage({ type: 'registerAnswer', answer: sendEffect.message }).length,
-    row: toText(persistEffect.record).text.length,
+    row: encodeRegister(persistEffect.record).text.length,
     seed: encodeMessage({ type: 'register', ask: { ...registerRef, type: 'seed', seed } }).length,
   };
 }

@@ -6,7 +6,7 @@ import { must } from '@hedgerow/node-agent';
 import { afterEach, describe, expect, it } from 'vitest';
 import {
   isSameFile,
-  markersIn,
+  listMarkers,
   renewMarker,
   wasCopied,
 } from '../../packages/node-agent/src/store/marker.ts';
@@ -56,7 +56,7 @@ describe.skipIf(requires({ root: true, binaries: ['mkfs.ext4'] }))('the copy mar
     const newer = await marked(state);
     await mustRun('find', [state, '-type', 'f', '-empty', '-delete']);
     expect([notes, newer].map((each) => must(wasCopied(state, each)))).toEqual([true, false]);
-    for (const name of markersIn(state)) rmSync(join(state, name));
+    for (const name of listMarkers(state)) rmSync(join(state, name));
     expect(must(wasCopied(state, newer))).toBe(false);
   });
 

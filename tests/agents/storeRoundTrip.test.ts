@@ -121,7 +121,7 @@ it('keeps a checkpoint and a token', () =>
   roundTrip(fc.record({ base: bytes, id: legal.member, invitation: bytes, user: legal.member }), {
     write(store, { base, user, ...token }) {
       must(store.persistCheckpoint(base));
-      must(store.noteToken(token, user));
+      must(store.recordToken(token, user));
     },
     check(store, { base, user, ...token }) {
       expect(must(store.loadCheckpoint())?.bytes).toEqual(base);

@@ -1,6 +1,6 @@
 /** Lets one call at a time start a replica in a state directory. */
 import type { Result } from '@hedgerow/core';
-import { alreadyOpen, lockDirectory } from '../store/index.ts';
+import { lockDirectory, refuseAlreadyOpen } from '../store/index.ts';
 
 /** The paths in which this process is starting a replica. They may not exist yet. */
 const startingDirs = new Set<string>();
@@ -10,7 +10,7 @@ export async function withStartLock<T>(
   stateDir: string,
   start: () => Promise<Result<T>>,
 ): Promise<Result<T>> {
-  if (startingDirs.has(stateDir)) return alreadyOpen(stateDir);
+  if (startingDirs.has(stateDir)) return refuseAlreadyOpen(stateDir);
   const unlock = lockDirectory(stateDir, 'start');
   // The start itself creates a missing directory, and explains an unusable one.
   if (!unlock.ok && unlock.error.code === 'storage-busy') return unlock;

@@ -5,8 +5,8 @@ import { ok, refuse } from '@hedgerow/core';
 import { checkAcceptorRecord } from '@hedgerow/core/codec';
 import type { Estate } from '@hedgerow/core/estate';
 import { type AcceptorRecord, type Ballot, compareBallots } from '@hedgerow/core/register';
-import { durably, guarded, type Stored, storageRefusal } from './database.ts';
-import { fromText, toText } from './registerRow.ts';
+import { type StorageResult, storageRefusal, transactDurably, tryStorage } from './database.ts';
+import { decodeRegister, encodeRegister } from './registerRow.ts';
 import type { Store } from './types.ts';
 
 type Rows = Pick<Store, 'loadAcceptors' | 'persistAcceptor' | 'dropAcceptor'>;
@@ -16,8 +16,9 @@ export function acceptorRows(
   database: DatabaseSync,
   path: string,
   appendUpdate: (update: Uint8Array) => void,
-): Stored<Rows> {
-  const loadAcceptors = (): Stored<readonly AcceptorRecord<Estate>[]> => load(database, path);
+): StorageResult<Rows> {
+  const loadAcceptors = (): StorageResult<readonly AcceptorRecord<Estate>[]> =>
+    load(database, path);
   const loaded = loadAcceptors();
   if (!loaded.ok) return loaded;
   const promises = new Map<string, Ballot>(
@@ -38,8 +39,8 @@ export function acceptorRows(
           `${what}: the change was not stored, and existing data is intact`,
         );
       }
-      const { text, sum } = toText(record);
-      const stored = durably(database, path, () => {
+      const { text, sum } = encodeRegister(record);
+      const stored = transactDurably(database, path, () => {
         put ??= database.prepare(
           'INSERT OR REPLACE INTO acceptors (owner, epoch, value, sum) VALUES (?, ?, ?, ?)',
         );
@@ -50,7 +51,7 @@ export function acceptorRows(
       return stored;
     },
     dropAcceptor: (owner, epoch) => {
-      const dropped = durably(database, path, () => {
+      const dropped = transactDurably(database, path, () => {
         database.prepare('DELETE FROM acceptors WHERE owner = ? AND epoch = ?').run(owner, epoch);
       });
       if (dropped.ok) promises.delete(`${owner} in epoch ${epoch}`);
@@ -69,8 +70,11 @@ function hasUnsafeNumber(value: unknown): boolean {
   return Object.values(value).some(hasUnsafeNumber);
 }
 
-function load(database: DatabaseSync, path: string): Stored<readonly AcceptorRecord<Estate>[]> {
-  const rows = guarded(
+function load(
+  database: DatabaseSync,
+  path: string,
+): StorageResult<readonly AcceptorRecord<Estate>[]> {
+  const rows = tryStorage(
     path,
     () =>
       database
@@ -81,14 +85,14 @@ function load(database: DatabaseSync, path: string): Stored<readonly AcceptorRec
     'storage-corrupt',
   );
   if (!rows.ok) return rows;
-  const corrupt = (detail: string): Stored<never> =>
+  const refuseCorrupt = (detail: string): StorageResult<never> =>
     storageRefusal('storage-corrupt', path, `kept register of ${detail}`);
   const records: AcceptorRecord<Estate>[] = [];
   for (const { owner, epoch, value, sum } of rows.value) {
     const key = `${owner} in epoch ${epoch}`;
-    const parsed = fromText({ text: String(value), sum: String(sum) }, checkAcceptorRecord);
-    if (!parsed.ok) return corrupt(`${key}: ${parsed.error.message}`);
-    if (keyOf(parsed.value) !== key) return corrupt(`${key}: the row has another register`);
+    const parsed = decodeRegister({ text: String(value), sum: String(sum) }, checkAcceptorRecord);
+    if (!parsed.ok) return refuseCorrupt(`${key}: ${parsed.error.message}`);
+    if (keyOf(parsed.value) !== key) return refuseCorrupt(`${key}: the row has another register`);
     records.push(parsed.value);
   }
   return ok(records);

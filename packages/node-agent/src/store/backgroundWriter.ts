@@ -13,9 +13,9 @@ import type { DatabaseSync } from 'node:sqlite';
 import { ok, refuse } from '@hedgerow/core';
 import { keepDiskSpace, openForSyncs, type SyncedFile, whileRenamed } from '../support/disk.ts';
 import { syncTimes } from '../support/timings.ts';
-import { guarded, guardWrites, type Stored, untilReboot } from './database.ts';
-import type { LogWitness } from './logWitness.ts';
-import { isLogLong, logPages, logPath } from './writeAheadLog.ts';
+import { guardWrites, type StorageResult, transactUnsynced, tryStorage } from './database.ts';
+import type { WalMonitor } from './logWitness.ts';
+import { isLogLong, logPath, maxLogPages } from './writeAheadLog.ts';
 
 interface Files {
   readonly main: SyncedFile;
@@ -26,32 +26,32 @@ interface Files {
 export class BackgroundWriter {
   readonly #database: DatabaseSync;
   readonly #path: string;
-  readonly #witness: LogWitness;
+  readonly #monitor: WalMonitor;
   #files: Files | undefined;
   /** The file that must be synced before the next transaction. */
-  #barrier: SyncedFile | undefined;
+  #fileToSync: SyncedFile | undefined;
   /** True if another transaction has followed this writer's last, so that the end of the log may be unsynced. */
-  #isOvertaken = false;
+  #hasLaterTransaction = false;
   /** A refusal after a failed sync or another process's merge, or once the store is closed. */
-  #health: Stored<void> = ok(undefined);
+  #health: StorageResult<void> = ok(undefined);
   #lastWork: Promise<unknown> = Promise.resolve();
 
-  constructor(database: DatabaseSync, path: string, witness: LogWitness) {
+  constructor(database: DatabaseSync, path: string, monitor: WalMonitor) {
     this.#database = database;
     this.#path = path;
-    this.#witness = witness;
+    this.#monitor = monitor;
     guardWrites(database, {
       before: () => {
-        this.#isOvertaken = true;
+        this.#hasLaterTransaction = true;
         this.#checkSoleWriter();
-        return this.#passBarrier();
+        return this.#syncBarrier();
       },
-      after: () => witness.noteOwnWrite(),
+      after: () => monitor.recordOwnWrite(),
     });
   }
 
   /** Runs `work` as one transaction, and resolves once that is durable. After a refusal, it may still have taken effect. */
-  write(work: () => void): Promise<Stored<void>> {
+  write(work: () => void): Promise<StorageResult<void>> {
     const written = this.#lastWork.then(() => this.#commit(work)).catch(this.#fail);
     this.#lastWork = written.then(() => this.#restartLongLog()).catch(this.#fail);
     return written;
@@ -59,10 +59,10 @@ export class BackgroundWriter {
 
   /** Calls `closeDatabase` as soon as SQLite may delete the log. */
   close(closeDatabase: () => void): void {
-    const isMergeLost = !this.#passBarrier().ok && this.#barrier === this.#files?.main;
+    const isMergeLost = !this.#syncBarrier().ok && this.#fileToSync === this.#files?.main;
     this.#health = refuse('storage-io', `The database ${this.#path} is closed.`);
     // SQLite would merge its outdated view of the log, but leaves a database alone that has been renamed.
-    if (this.#database.isOpen && this.#witness.wasMergedByOther())
+    if (this.#database.isOpen && this.#monitor.wasMergedByOther())
       whileRenamed(this.#path, () => this.#database.close());
     // After a failed merge, keep the log unchanged, so that the next start merges it again.
     else if (isMergeLost)
@@ -71,23 +71,25 @@ export class BackgroundWriter {
     // Close these last, because closing any descriptor of a file ends the process's lock on it.
     this.#files?.main.close();
     this.#files?.log.close();
-    this.#witness.close();
+    this.#monitor.close();
   }
 
-  async #commit(work: () => void): Promise<Stored<void>> {
+  async #commit(work: () => void): Promise<StorageResult<void>> {
     if (!this.#checkSoleWriter().ok) return this.#health;
     this.#files ??= { log: openForSyncs(logPath(this.#path)), main: openForSyncs(this.#path) };
-    const committed = this.#withoutMerge(() => untilReboot(this.#database, this.#path, work));
-    this.#isOvertaken = false;
-    const begunMs = performance.now();
+    const committed = this.#withoutAutoCheckpoint(() =>
+      transactUnsynced(this.#database, this.#path, work),
+    );
+    this.#hasLaterTransaction = false;
+    const startedAtMs = performance.now();
     await this.#files.log.sync();
-    syncTimes.record(performance.now() - begunMs);
+    syncTimes.record(performance.now() - startedAtMs);
     return committed.ok ? this.#health : committed;
   }
 
   async #restartLongLog(): Promise<void> {
     const files = this.#files;
-    if (!files || !this.#health.ok || this.#isOvertaken || !isLogLong(files.log)) return;
+    if (!files || !this.#health.ok || this.#hasLaterTransaction || !isLogLong(files.log)) return;
     await this.#executeAndSync('PRAGMA wal_checkpoint', files.main);
     if (!this.#health.ok) return;
     // Restart the log by rewriting a single page. A power cut then leaves the old log whole, or spoils its first
@@ -99,26 +101,26 @@ export class BackgroundWriter {
   /** A statement that fails, as on a full disk, only leaves the log long. The next write tries again. */
   async #executeAndSync(statement: string, file: SyncedFile): Promise<void> {
     if (!this.#checkSoleWriter().ok) return;
-    this.#barrier = file;
+    this.#fileToSync = file;
     this.#database.exec('PRAGMA synchronous = OFF');
-    this.#withoutMerge(() => guarded(this.#path, () => this.#database.exec(statement)));
-    this.#witness.noteOwnWrite();
+    this.#withoutAutoCheckpoint(() => tryStorage(this.#path, () => this.#database.exec(statement)));
+    this.#monitor.recordOwnWrite();
     this.#database.exec('PRAGMA synchronous = FULL');
     await file.sync();
-    if (this.#health.ok) this.#barrier = undefined;
+    if (this.#health.ok) this.#fileToSync = undefined;
   }
 
-  #withoutMerge<T>(work: () => T): T {
+  #withoutAutoCheckpoint<T>(work: () => T): T {
     this.#database.exec('PRAGMA wal_autocheckpoint = 0');
     try {
       return work();
     } finally {
-      this.#database.exec(`PRAGMA wal_autocheckpoint = ${logPages}`);
+      this.#database.exec(`PRAGMA wal_autocheckpoint = ${maxLogPages}`);
     }
   }
 
-  #checkSoleWriter(): Stored<void> {
-    if (this.#health.ok && this.#witness.wasMergedByOther())
+  #checkSoleWriter(): StorageResult<void> {
+    if (this.#health.ok && this.#monitor.wasMergedByOther())
       this.#health = refuse(
         'storage-io',
         `Cannot use the database ${this.#path}: another process has opened it, so further writes would be lost. Stop that process, then restart this one.`,
@@ -127,18 +129,18 @@ export class BackgroundWriter {
   }
 
   /** Waits on the event loop for the sync that a transaction must not overtake. */
-  #passBarrier(): Stored<void> {
+  #syncBarrier(): StorageResult<void> {
     if (!this.#health.ok) return this.#health;
     try {
-      this.#barrier?.syncNow();
+      this.#fileToSync?.syncNow();
     } catch (error) {
       return this.#fail(error as Error);
     }
-    this.#barrier = undefined;
+    this.#fileToSync = undefined;
     return this.#health;
   }
 
-  readonly #fail = ({ message }: Error): Stored<void> => {
+  readonly #fail = ({ message }: Error): StorageResult<void> => {
     this.#health = refuse(
       'storage-io',
       `Cannot use the database ${this.#path}: a write did not reach the disk (${message}). Repair the disk, then restart the agent.`,

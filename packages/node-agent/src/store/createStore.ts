@@ -5,7 +5,13 @@ import { basename, dirname, join } from 'node:path';
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { createDurably, linkDurably, removeDurably } from '../support/disk.ts';
 import { fileErrorText } from '../support/fileErrorText.ts';
-import { connect, durably, guarded, type Stored, storageRefusal } from './database.ts';
+import {
+  connect,
+  type StorageResult,
+  storageRefusal,
+  transactDurably,
+  tryStorage,
+} from './database.ts';
 import { writeMeta } from './meta.ts';
 import { registerRow } from './registerRow.ts';
 import { schema } from './schema.ts';
@@ -16,11 +22,11 @@ import { insertUpdate } from './updateLog.ts';
 /** Creates `hedgerow.db`, never over an existing one. Codes: `storage-exists` and `StorageFault`. */
 export function createStore(directory: string, contents: NewStore): Result<void> {
   const path = databasePath(directory);
-  const draft = `${path}.${randomBytes(6).toString('hex')}.new`;
+  const tempPath = `${path}.${randomBytes(6).toString('hex')}.new`;
   try {
-    const built = buildStore(draft, contents);
+    const built = buildStore(tempPath, contents);
     if (!built.ok) return built;
-    linkDurably(draft, path);
+    linkDurably(tempPath, path);
     return ok(undefined);
   } catch (error) {
     const { code } = error as NodeJS.ErrnoException;
@@ -35,20 +41,20 @@ export function createStore(directory: string, contents: NewStore): Result<void>
     const isFull = code === 'ENOSPC' || code === 'EDQUOT';
     return storageRefusal(isFull ? 'storage-full' : 'storage-io', path, fileErrorText(error));
   } finally {
-    removeDraft(draft);
+    removeTempFiles(tempPath);
   }
 }
 
-function buildStore(draft: string, contents: NewStore): Stored<void> {
-  createDurably(draft, '', 0o600);
-  const opened = guarded(draft, () => connect(draft));
+function buildStore(tempPath: string, contents: NewStore): StorageResult<void> {
+  createDurably(tempPath, '', 0o600);
+  const opened = tryStorage(tempPath, () => connect(tempPath));
   if (!opened.ok) return opened;
   const database = opened.value;
   try {
-    return durably(database, draft, () => {
+    return transactDurably(database, tempPath, () => {
       database.exec(schema);
       writeMeta(database, contents.storeId, contents);
-      registerRow(database, draft, contents.member).write(contents.register);
+      registerRow(database, tempPath, contents.member).write(contents.register);
       const insert = database.prepare(insertUpdate);
       for (const bytes of contents.updates) insert.run({ bytes });
     });
@@ -57,9 +63,9 @@ function buildStore(draft: string, contents: NewStore): Stored<void> {
   }
 }
 
-function removeDraft(draft: string): void {
-  const directory = dirname(draft);
+function removeTempFiles(tempPath: string): void {
+  const directory = dirname(tempPath);
   for (const name of readdirSync(directory)) {
-    if (name.startsWith(basename(draft))) removeDurably(join(directory, name));
+    if (name.startsWith(basename(tempPath))) removeDurably(join(directory, name));
   }
 }

@@ -14,18 +14,18 @@ import { must } from '@hedgerow/core';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { connect } from './database.ts';
 import {
+  archiveDamagedState,
   checkUnused,
   createState,
   damagedState,
   databasePath,
   openStore,
   type Store,
-  setAside,
 } from './index.ts';
-import { notesOf } from './notes.ts';
-import { rowSums } from './rowSums.ts';
+import { createNoteMethods } from './notes.ts';
+import { rowChecksums } from './rowSums.ts';
 import { codeOf, contents, key, otherKey, persistNames, TestStores } from './testStores.ts';
-import { tokensOf } from './tokens.ts';
+import { createTokenMethods } from './tokens.ts';
 import { checkpointRow, updateLog } from './updateLog.ts';
 
 const bytesOf = (text: string): Uint8Array => new TextEncoder().encode(text);
@@ -54,8 +54,8 @@ beforeEach(() => {
   must(store.appendUpdates([bytesOf('an-update'), new Uint8Array(0)]));
   must(store.persistCheckpoint(bytesOf('a-checkpoint')));
   must(store.putNotes({ 'a-name': 'a-value' }));
-  must(store.noteToken({ id: 'a-token', invitation: bytesOf('an-invitation') }, otherKey.member));
-  must(store.noteToken({ id: 'revoked-token', invitation: bytesOf('another') }, 'a-user'));
+  must(store.recordToken({ id: 'a-token', invitation: bytesOf('an-invitation') }, otherKey.member));
+  must(store.recordToken({ id: 'revoked-token', invitation: bytesOf('another') }, 'a-user'));
   must(store.revokeToken('revoked-token'));
   written = everything(store);
   stores.close(store);
@@ -116,13 +116,13 @@ it('a row that changes while the agent runs is refused when it is read', () => {
   database.exec(
     `UPDATE updates SET bytes = x'00'; UPDATE notes SET value = ''; UPDATE tokens SET revoked = 0; UPDATE checkpoint SET compacted = 1`,
   );
-  const notes = notesOf(database, path);
+  const notes = createNoteMethods(database, path);
   const reads = [
     log.read(1),
     checkpointRow(database, path, log.append).loadCheckpoint(),
     notes.note('a-name'),
     notes.notes(''),
-    tokensOf(database, path).tokens(),
+    createTokenMethods(database, path).tokens(),
   ];
   database.close();
   expect(reads.map(codeOf)).toEqual(reads.map(() => 'storage-corrupt'));
@@ -167,7 +167,7 @@ it('schema 7 gets the table for a checkpoint', () => {
 });
 
 it('the migration from schema 6 adds checksums in one transaction, or changes nothing', () => {
-  const dropped = Object.keys(rowSums).map((table) => `ALTER TABLE ${table} DROP COLUMN sum;`);
+  const dropped = Object.keys(rowChecksums).map((table) => `ALTER TABLE ${table} DROP COLUMN sum;`);
   const failing = `CREATE TRIGGER failing BEFORE UPDATE ON token_uses BEGIN SELECT raise(FAIL, 'no'); END`;
   alter(
     `${dropped.join('')} DROP TABLE checkpoint; DROP TABLE name_log; PRAGMA user_version = 6; ${failing}`,
@@ -193,7 +193,7 @@ it('only a damaged state is set aside, and an interrupted move is finished', () 
   mkdirSync(folder);
   renameSync(path, join(folder, 'hedgerow.db'));
   expect(damagedState(directory)).toEqual(damaged);
-  must(setAside(directory, damaged));
+  must(archiveDamagedState(directory, damaged));
   expect(readdirSync(folder).sort()).toEqual(['hedgerow.db', 'hedgerow.db-wal', 'key']);
   expect([checkUnused(directory).ok, existsSync(`${path}-wal`)]).toEqual([true, false]);
 });

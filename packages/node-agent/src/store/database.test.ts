@@ -1,5 +1,5 @@
 import { afterAll, expect, it } from 'vitest';
-import { connect, guarded, openDatabase } from './database.ts';
+import { connect, openDatabase, tryStorage } from './database.ts';
 
 const database = connect(':memory:');
 database.exec('CREATE TABLE t (id INTEGER PRIMARY KEY, name TEXT NOT NULL) STRICT');
@@ -15,8 +15,8 @@ it.each([
   ['a wrong type', "INSERT INTO t VALUES (?, 'name')"],
 ])('%s is reported as our bug, even during the check for damage', (_, sql) => {
   const work = (): unknown => database.prepare(sql).run('text');
-  expect(guarded('db', work)).toMatchObject({ error: bug });
-  expect(guarded('db', work, 'storage-corrupt')).toMatchObject({ error: bug });
+  expect(tryStorage('db', work)).toMatchObject({ error: bug });
+  expect(tryStorage('db', work, 'storage-corrupt')).toMatchObject({ error: bug });
 });
 
 it('a file that cannot be opened is blamed on neither Hedgerow nor the disk', () => {

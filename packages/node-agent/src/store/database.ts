@@ -1,12 +1,12 @@
 // An exclusive SQLite connection. When a write returns, it is either on disk or has had no effect, except with
-// `untilReboot`. This module translates SQLite's error codes into refusals.
+// `transactUnsynced`. This module translates SQLite's error codes into refusals.
 import { dirname } from 'node:path';
 import type { DatabaseSync } from 'node:sqlite';
 import { ok, type Refusal, type Result, refuse } from '@hedgerow/core';
 import { replaceThisHostAdvice } from '@hedgerow/core/internal/diagnostics';
 import { syncTimes } from '../support/timings.ts';
 import { isManagedByUp } from '../support/upHost.ts';
-import { Damage, defineRowSum } from './rowSums.ts';
+import { CorruptionError, defineRowSum } from './rowSums.ts';
 
 /** The codes of a failed database operation. */
 export type StorageFault =
@@ -21,7 +21,7 @@ export type StorageFault =
   | 'storage-foreign';
 
 /** Outcome of a storage operation. */
-export type Stored<T> = Result<T, Refusal<StorageFault>>;
+export type StorageResult<T> = Result<T, Refusal<StorageFault>>;
 
 /** How long to wait for the lock of a previous agent that is shutting down. */
 const busyTimeoutMs = 250;
@@ -45,7 +45,7 @@ const faults: Readonly<Record<number, StorageFault>> = {
   26: 'storage-corrupt',
 };
 
-const genericError = 1;
+const sqliteErrorCode = 1;
 
 /** Matches errors that are caused by the statement, and not by the file. SQLite gives both the same generic code. */
 const badStatement = /syntax error|unrecognized token|no such function|wrong number of arguments/;
@@ -80,15 +80,19 @@ export function replacementAdvice(stateDir: string): string {
 }
 
 /** A refusal that says which file, what happened to it, and what to do. */
-export function storageRefusal(fault: StorageFault, path: string, detail = ''): Stored<never> {
-  const ending = detail === '' ? '' : ` (${detail})`;
+export function storageRefusal(
+  fault: StorageFault,
+  path: string,
+  detail = '',
+): StorageResult<never> {
+  const suffix = detail === '' ? '' : ` (${detail})`;
   const advice =
     fault === 'storage-corrupt'
       ? `. ${replacementAdvice(dirname(path))}. See docs/runbooks/storage-failure.md`
       : '';
   return refuse(
     fault,
-    `Cannot use the database ${path}: ${explanations[fault]}${advice}${ending}.`,
+    `Cannot use the database ${path}: ${explanations[fault]}${advice}${suffix}.`,
   );
 }
 
@@ -100,8 +104,8 @@ export function connect(path: string, options: { readonly timeout?: number } = {
 }
 
 /** Opens the file for this process alone: write-ahead log, every commit synced, lock kept until `close`. */
-export function openDatabase(path: string): Stored<DatabaseSync> {
-  return guarded(path, () => {
+export function openDatabase(path: string): StorageResult<DatabaseSync> {
+  return tryStorage(path, () => {
     const database = connect(path, { timeout: busyTimeoutMs });
     try {
       // Set the exclusive mode first, so that the write-ahead log needs no shared memory file.
@@ -119,7 +123,7 @@ export function openDatabase(path: string): Stored<DatabaseSync> {
 
 interface WriteGuard {
   /** A refusal prevents the transaction. */
-  before(): Stored<void>;
+  before(): StorageResult<void>;
   /** Follows the transaction, also a failed one. */
   after(): void;
 }
@@ -132,7 +136,11 @@ export function guardWrites(database: DatabaseSync, guard: WriteGuard): void {
 }
 
 /** Runs `work` as one transaction: durable when this succeeds, without effect when it does not. */
-export function durably<T>(database: DatabaseSync, path: string, work: () => T): Stored<T> {
+export function transactDurably<T>(
+  database: DatabaseSync,
+  path: string,
+  work: () => T,
+): StorageResult<T> {
   return transact(database, path, work, (ms) => syncTimes.record(ms));
 }
 
@@ -141,17 +149,17 @@ function transact<T>(
   path: string,
   work: () => T,
   onCommit?: (ms: number) => void,
-): Stored<T> {
+): StorageResult<T> {
   const guard = writeGuards.get(database);
   const allowed = guard?.before();
   if (allowed?.ok === false) return allowed;
-  return guarded(path, () => {
+  return tryStorage(path, () => {
     database.exec('BEGIN IMMEDIATE');
     try {
       const value = work();
-      const begunMs = performance.now();
+      const startedAtMs = performance.now();
       database.exec('COMMIT');
-      onCommit?.(performance.now() - begunMs);
+      onCommit?.(performance.now() - startedAtMs);
       return value;
     } catch (error) {
       rollBack(database);
@@ -166,9 +174,13 @@ function transact<T>(
  * Runs `work` as one transaction that survives a crash of this process, but does not wait for the disk. A power loss
  * before the next durable transaction may undo it as a whole.
  */
-export function untilReboot<T>(database: DatabaseSync, path: string, work: () => T): Stored<T> {
-  const relaxed = guarded(path, () => database.exec('PRAGMA synchronous = NORMAL'));
-  if (!relaxed.ok) return relaxed;
+export function transactUnsynced<T>(
+  database: DatabaseSync,
+  path: string,
+  work: () => T,
+): StorageResult<T> {
+  const syncChange = tryStorage(path, () => database.exec('PRAGMA synchronous = NORMAL'));
+  if (!syncChange.ok) return syncChange;
   try {
     return transact(database, path, work);
   } finally {
@@ -178,22 +190,23 @@ export function untilReboot<T>(database: DatabaseSync, path: string, work: () =>
 }
 
 /**
- * Turns SQLite's exceptions and `Damage` into refusals. Any other exception is a bug, and is rethrown. `badQuery` is
+ * Turns SQLite's exceptions and `CorruptionError` into refusals. Any other exception is a bug, and is rethrown. `queryFault` is
  * the fault to report if SQLite rejects a well-formed statement.
  */
-export function guarded<T>(
+export function tryStorage<T>(
   path: string,
   work: () => T,
-  badQuery: StorageFault = 'storage-internal',
-): Stored<T> {
+  queryFault: StorageFault = 'storage-internal',
+): StorageResult<T> {
   try {
     return ok(work());
   } catch (error) {
-    if (error instanceof Damage) return storageRefusal('storage-corrupt', path, error.message);
+    if (error instanceof CorruptionError)
+      return storageRefusal('storage-corrupt', path, error.message);
     const { code, errcode, message } = error as Error & { code?: string; errcode?: number };
     if (code !== 'ERR_SQLITE_ERROR' || errcode === undefined) throw error;
-    const isMismatch = errcode === genericError && !badStatement.test(message);
-    const fault = isMismatch ? badQuery : (faults[errcode & 0xff] ?? 'storage-internal');
+    const isMismatch = errcode === sqliteErrorCode && !badStatement.test(message);
+    const fault = isMismatch ? queryFault : (faults[errcode & 0xff] ?? 'storage-internal');
     return storageRefusal(fault, path, `SQLite ${errcode}: ${message}`);
   }
 }

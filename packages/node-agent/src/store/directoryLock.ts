@@ -4,32 +4,32 @@
  * holds across namespaces, and leaves no file to copy.
  *
  * Node has no flock call, so the program `flock` locks a descriptor that it inherits, and exits. Where that is
- * impossible, SQLite's lock and `LogWitness` remain.
+ * impossible, SQLite's lock and `WalMonitor` remain.
  */
 import { closeSync, fstatSync, openSync } from 'node:fs';
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { fileErrorText } from '../support/fileErrorText.ts';
 
 /** Who needs the lock. One user of each kind may share it: a start opens and closes the store several times. */
-type User = 'store' | 'start';
+type LockUser = 'store' | 'start';
 
 interface Lock {
   readonly file: number;
-  readonly users: Set<User>;
+  readonly users: Set<LockUser>;
 }
 
 /** The pauses before each attempt, in which a previous agent can finish its shutdown. */
-const pausesMs = [0, 50, 200];
+const retryDelaysMs = [0, 50, 200];
 
 /** The locks of this process, by device and inode. */
 const locks = new Map<string, Lock>();
 
 /** Locks an existing directory, and returns the function that unlocks it. Codes: `storage-busy`, `storage-io`. */
-export function lockDirectory(directory: string, user: User): Result<() => void> {
-  const found = findOrTake(directory);
+export function lockDirectory(directory: string, user: LockUser): Result<() => void> {
+  const found = findOrAcquireLock(directory);
   if (!found.ok) return found;
   const [id, { file, users }] = found.value;
-  if (users.has('store') || users.has(user)) return alreadyOpen(directory);
+  if (users.has('store') || users.has(user)) return refuseAlreadyOpen(directory);
   users.add(user);
   let isHeld = true;
   return ok(() => {
@@ -43,14 +43,14 @@ export function lockDirectory(directory: string, user: User): Result<() => void>
 }
 
 /** The refusal of a second open in one process. */
-export function alreadyOpen(directory: string): Result<never> {
+export function refuseAlreadyOpen(directory: string): Result<never> {
   return refuse(
     'storage-busy',
     `This process has already opened the state directory ${directory}. Share the result of the first call, or close it before you open it again.`,
   );
 }
 
-function findOrTake(directory: string): Result<readonly [string, Lock]> {
+function findOrAcquireLock(directory: string): Result<readonly [string, Lock]> {
   let file: number;
   try {
     file = openSync(directory, 'r');
@@ -73,7 +73,7 @@ function findOrTake(directory: string): Result<readonly [string, Lock]> {
 type Outcome = 'locked' | 'busy' | 'unsupported';
 
 function takeLock(file: number): Outcome {
-  for (const pauseMs of pausesMs) {
+  for (const pauseMs of retryDelaysMs) {
     Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, pauseMs);
     const outcome = runFlock(file);
     if (outcome !== 'busy') return outcome;

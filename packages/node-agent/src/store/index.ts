@@ -1,19 +1,19 @@
 export { loadClones, storeClones } from './clones.ts';
 export { createStore } from './createStore.ts';
-export { durably, openDatabase } from './database.ts';
-export { alreadyOpen, lockDirectory } from './directoryLock.ts';
+export { openDatabase, transactDurably } from './database.ts';
+export { lockDirectory, refuseAlreadyOpen } from './directoryLock.ts';
 export { renewMarker, wasCopied } from './marker.ts';
 export { newStoreId } from './meta.ts';
-export { type DamagedState, damagedState, moveState, setAside } from './moveState.ts';
+export { archiveDamagedState, type DamagedState, damagedState, moveState } from './moveState.ts';
 export { importedNameNote } from './notes.ts';
 export { repeatedOverrides, storeOverrides } from './overrides.ts';
 export { isDiskFull } from './room.ts';
-export { exportedSchema, schemaOf, schemaOf623671a } from './schema.ts';
+export { exportedSchema, readSchemaVersion, v010Schema } from './schema.ts';
 export {
   authorityKeyPath,
   checkUnused,
   createState,
-  forgetPreparedKey,
+  deletePreparedKey,
   hasPreparedKey,
   keyForNewMember,
   keyPath,

@@ -33,7 +33,7 @@ it('keeps all writes after a process that lost its lock was killed while closing
   expect(existsSync(path)).toBe(false);
 
   const { store } = must(openState(stores.directory));
-  stores.keep(store);
+  stores.track(store);
   expect([must(store.note('first')), must(store.note('second'))]).toEqual(['merged', 'in the log']);
 });
 
@@ -46,7 +46,7 @@ it('a database that was renamed during a close is not restored while another sto
 
 it('a file left by an interrupted close never replaces an existing database', () => {
   writeFileSync(`${path}.aside`, 'outdated');
-  stores.keep(must(openState(stores.directory)).store);
+  stores.track(must(openState(stores.directory)).store);
   expect(existsSync(`${path}.aside`)).toBe(true);
 });
 

@@ -13,24 +13,24 @@ import { databasePath } from './store.ts';
  * Without the program `flock`, the lock does not show whether the closing process still runs. It gets this long to
  * finish, because it would merge its outdated log into a database that has its name back.
  */
-const closingMs = 2_000;
+const closeGraceMs = 2_000;
 
 /** Gives the database its name back, unless another file has it. Codes: `state-io`, and those of `lockDirectory`. */
 export function finishInterruptedClose(directory: string): Result<void> {
   const path = databasePath(directory);
-  const aside = asidePath(path);
-  const isRenamed = (): boolean => !existsSync(path) && existsSync(aside);
+  const renamedPath = asidePath(path);
+  const isRenamed = (): boolean => !existsSync(path) && existsSync(renamedPath);
   if (!isRenamed()) return ok(undefined);
   const unlock = lockDirectory(directory, 'store');
   if (!unlock.ok) return unlock;
   try {
-    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, closingMs);
-    if (isRenamed()) renameDurably(aside, path);
+    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, closeGraceMs);
+    if (isRenamed()) renameDurably(renamedPath, path);
     return ok(undefined);
   } catch (error) {
     return refuse(
       'state-io',
-      `A crash left the database as ${aside}, and it cannot be renamed to ${path}: ${fileErrorText(error)}. Fix this, then start again.`,
+      `A crash left the database as ${renamedPath}, and it cannot be renamed to ${path}: ${fileErrorText(error)}. Fix this, then start again.`,
     );
   } finally {
     unlock.value();

@@ -33,7 +33,7 @@ it('a state with reserved disk space moves with all its data, and leaves no writ
   const moved = join(stores.directory, 'moved');
   must(moveState(stores.directory, moved));
   expect(readdirSync(stores.directory)).toEqual(['moved']);
-  expect(must(stores.keep(must(openState(moved)).store).notes(''))).toEqual(
+  expect(must(stores.track(must(openState(moved)).store).notes(''))).toEqual(
     new Map([['last', 'write']]),
   );
 });

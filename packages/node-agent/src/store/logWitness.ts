@@ -5,19 +5,19 @@
  */
 import { closeSync, existsSync, fstatSync, openSync, readSync } from 'node:fs';
 import { ok } from '@hedgerow/core';
-import { type Stored, storageRefusal } from './database.ts';
+import { type StorageResult, storageRefusal } from './database.ts';
 import { blankHeader, logPath } from './writeAheadLog.ts';
 
 /** Compares the log with how this process left it. */
-export class LogWitness {
+export class WalMonitor {
   readonly #path: string;
   readonly #file: number;
   #expected: string | undefined;
 
   /** Watches the log of the open database at `path`. */
-  static open(path: string): Stored<LogWitness> {
+  static open(path: string): StorageResult<WalMonitor> {
     try {
-      return ok(new LogWitness(path));
+      return ok(new WalMonitor(path));
     } catch (error) {
       return storageRefusal('storage-io', path, (error as Error).message);
     }
@@ -26,11 +26,11 @@ export class LogWitness {
   private constructor(path: string) {
     this.#path = path;
     this.#file = openSync(logPath(path), 'r');
-    this.noteOwnWrite();
+    this.recordOwnWrite();
   }
 
   /** Call it after each write, because any may restart the log. */
-  noteOwnWrite(): void {
+  recordOwnWrite(): void {
     this.#expected = this.#observe();
   }
 

@@ -26,10 +26,10 @@ const markerName = /^marker\.[0-9a-f]{16}$/;
 const markerText = 'Hedgerow uses this file to recognize a copy of its state directory.\n';
 
 /** The type of btrfs in statfs(2). Before Linux commit 1ef94169db09, a power cut can change the birth time of a synced file. */
-const btrfs = 0x9123683e;
+const btrfsMagic = 0x9123683e;
 
 /** File systems whose inodes or birth times can change under an untouched file, by their type in statfs(2). */
-const unstableTypes: ReadonlySet<number> = new Set([
+const unstableFsTypes: ReadonlySet<number> = new Set([
   0x794c7630, // overlay
   0x65735546, // FUSE and virtiofs
   0x01021997, // 9p
@@ -40,9 +40,9 @@ const unstableTypes: ReadonlySet<number> = new Set([
 ]);
 
 /** True if the file system keeps inodes and birth times. Where Node has no birth time, it reports 0 or the change time. */
-function isStable(directory: string): boolean {
+function hasStableInodes(directory: string): boolean {
   try {
-    if (unstableTypes.has(statfsSync(directory).type >>> 0)) return false;
+    if (unstableFsTypes.has(statfsSync(directory).type >>> 0)) return false;
     return [directory, databasePath(directory)].some((path) => {
       const { birthtimeNs, ctimeNs } = statSync(path, { bigint: true });
       return birthtimeNs > 0n && birthtimeNs !== ctimeNs;
@@ -53,7 +53,7 @@ function isStable(directory: string): boolean {
 }
 
 /** The names of the marker files in a directory. */
-export function markersIn(directory: string): readonly string[] {
+export function listMarkers(directory: string): readonly string[] {
   return namesIn(directory).filter((name) => markerName.test(name));
 }
 
@@ -69,20 +69,20 @@ function fingerprint(directory: string, name: string): string {
 /** True if a file has the recorded identity, as far as a file system of this type keeps it. @internal */
 export function isSameFile(path: string, recorded: string, type: number): boolean {
   const found = identityOf(path);
-  return type === btrfs ? found.split('@')[0] === recorded.split('@')[0] : found === recorded;
+  return type === btrfsMagic ? found.split('@')[0] === recorded.split('@')[0] : found === recorded;
 }
 
 /** True if the files are not those that the database recorded. False if it recorded none. Codes: `storage-...`. */
 export function wasCopied(directory: string, notes: Notes): Result<boolean> {
   const note = notes.note(markerNote);
   if (!note.ok) return note;
-  if (note.value === undefined || !isStable(directory)) return ok(false);
+  if (note.value === undefined || !hasStableInodes(directory)) return ok(false);
   const [name = '', marker = '', database = ''] = note.value.split(' ');
   try {
     const type = statfsSync(directory).type >>> 0;
     if (!isSameFile(databasePath(directory), database, type)) return ok(true);
     // A restore in place leaves some marker, so a directory without any was only cleaned up.
-    if (markersIn(directory).length === 0) return ok(false);
+    if (listMarkers(directory).length === 0) return ok(false);
     return ok(!isSameFile(join(directory, name), marker, type));
   } catch {
     // The directory has another marker, as when only the database was restored.
@@ -92,14 +92,14 @@ export function wasCopied(directory: string, notes: Notes): Result<boolean> {
 
 /** Records the directory as current. The previous marker stays valid until that is stored. Codes: `state-io`, `storage-...`. */
 export function renewMarker(directory: string, notes: Notes): Result<void> {
-  if (!isStable(directory)) return notes.putNotes({ [markerNote]: undefined });
+  if (!hasStableInodes(directory)) return notes.putNotes({ [markerNote]: undefined });
   const name = `marker.${randomBytes(8).toString('hex')}`;
   try {
-    const previous = markersIn(directory);
+    const previous = listMarkers(directory);
     createDurably(join(directory, name), markerText, 0o600);
-    const noted = notes.putNotes({ [markerNote]: fingerprint(directory, name) });
-    for (const each of noted.ok ? previous : [name]) removeDurably(join(directory, each));
-    return noted;
+    const stored = notes.putNotes({ [markerNote]: fingerprint(directory, name) });
+    for (const each of stored.ok ? previous : [name]) removeDurably(join(directory, each));
+    return stored;
   } catch (error) {
     return refuse('state-io', `Cannot write a marker in ${directory}: ${fileErrorText(error)}.`);
   }

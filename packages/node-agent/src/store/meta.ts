@@ -3,14 +3,14 @@ import { randomBytes } from 'node:crypto';
 import type { DatabaseSync } from 'node:sqlite';
 import { ok } from '@hedgerow/core';
 import * as z from 'zod';
-import { guarded, type Stored, storageRefusal } from './database.ts';
+import { type StorageResult, storageRefusal, tryStorage } from './database.ts';
 import type { StoreIdentity } from './types.ts';
 
 /** Bytes of a pre-shared key of libp2p private networks. */
 const pskLength = 32;
 
 const bytes = z.instanceof(Uint8Array);
-const shape = z.object({
+const metaSchema = z.object({
   store: z.string(),
   member: z.string(),
   network: z.string(),
@@ -42,12 +42,12 @@ export function writeMeta(database: DatabaseSync, storeId: string, identity: Sto
 export function readMeta(
   database: DatabaseSync,
   path: string,
-): Stored<{ readonly storeId: string; readonly identity: StoreIdentity }> {
-  const rows = guarded(path, () => database.prepare('SELECT name, value FROM meta').all());
+): StorageResult<{ readonly storeId: string; readonly identity: StoreIdentity }> {
+  const rows = tryStorage(path, () => database.prepare('SELECT name, value FROM meta').all());
   if (!rows.ok) return rows;
-  const plain = Object.fromEntries(rows.value.map((row) => [String(row['name']), row['value']]));
+  const fields = Object.fromEntries(rows.value.map((row) => [String(row['name']), row['value']]));
   try {
-    const { store, ...identity } = shape.parse(plain);
+    const { store, ...identity } = metaSchema.parse(fields);
     return ok({ storeId: store, identity });
   } catch {
     return storageRefusal('storage-corrupt', path, 'table meta');

@@ -7,8 +7,8 @@ import type { MemberId } from '@hedgerow/core/crypto';
 import { loadKey } from '../identity/keys/index.ts';
 import { linkDurably, mkdirDurably, removeDurably, renameDurably } from '../support/disk.ts';
 import { fileErrorText } from '../support/fileErrorText.ts';
-import { markersIn } from './marker.ts';
-import { checkUnused, draftKeyPath, finishKey, keyPath, openState } from './state.ts';
+import { listMarkers } from './marker.ts';
+import { checkUnused, commitDraftKey, draftKeyPath, keyPath, openState } from './state.ts';
 import { prepareStateDirectory } from './stateDirectory.ts';
 import { databasePath } from './store.ts';
 import { logPath } from './writeAheadLog.ts';
@@ -33,29 +33,29 @@ export function moveState(from: string, to: string): Result<void> {
   if (!prepared.ok) return prepared;
   const unused = checkUnused(to);
   if (!unused.ok) return unused;
-  const [leaving, coming] = [draftKeyPath(from, member), draftKeyPath(to, member)];
+  const [sourceKey, targetKey] = [draftKeyPath(from, member), draftKeyPath(to, member)];
   try {
-    removeDurably(coming);
+    removeDurably(targetKey);
     // Give the key its temporary name in both directories. A key with that name is ignored unless the database is in
     // the same directory, so renaming the database moves the whole state atomically.
-    renameDurably(keyPath(from), leaving);
-    linkDurably(leaving, coming);
+    renameDurably(keyPath(from), sourceKey);
+    linkDurably(sourceKey, targetKey);
     renameDurably(databasePath(from), databasePath(to));
-    removeDurably(leaving);
-    for (const name of markersIn(from)) removeDurably(join(from, name));
+    removeDurably(sourceKey);
+    for (const name of listMarkers(from)) removeDurably(join(from, name));
   } catch (error) {
     return refuse(
       'state-io',
       `The state in ${from} could not be moved to ${to}: ${fileErrorText(error)}. It is whole, in ${existsSync(databasePath(to)) ? to : from}.`,
     );
   }
-  return finishKey(to, member);
+  return commitDraftKey(to, member);
 }
 
 /** A member that can never start again, because its database is corrupt or missing. */
 export interface DamagedState {
   readonly member: MemberId;
-  /** The folder to which `setAside` moves the damaged member's files. */
+  /** The folder to which `archiveDamagedState` moves the damaged member's files. */
   readonly folder: string;
 }
 
@@ -78,7 +78,7 @@ export function damagedState(directory: string): DamagedState | undefined {
  * directory then has no member. The key moves last, so after an interrupted move the agent still refuses the directory,
  * and the next call finishes the move. Code: `state-io`.
  */
-export function setAside(directory: string, { folder }: DamagedState): Result<void> {
+export function archiveDamagedState(directory: string, { folder }: DamagedState): Result<void> {
   const database = databasePath(directory);
   try {
     mkdirDurably(folder, 0o700);

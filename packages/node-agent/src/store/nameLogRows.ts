@@ -2,8 +2,8 @@
 import type { DatabaseSync } from 'node:sqlite';
 import { detach } from '../support/bugs.ts';
 import type { BackgroundWriter } from './backgroundWriter.ts';
-import { guarded } from './database.ts';
-import { intact, selectChecked } from './rowSums.ts';
+import { tryStorage } from './database.ts';
+import { assertIntact, selectChecked } from './rowSums.ts';
 import type { Store } from './types.ts';
 
 /** Creates the store's methods for the name log. */
@@ -21,10 +21,10 @@ export function nameLogRows(
   const drop = database.prepare('DELETE FROM name_log WHERE key = ?');
   return {
     loadNameLog: (after, limit) =>
-      guarded(path, () =>
+      tryStorage(path, () =>
         page
           .all(after, limit)
-          .map(intact)
+          .map(assertIntact)
           .map((row) => [String(row['key']), String(row['value'])] as const),
       ),
     persistNameLog(rows, done) {

@@ -1,16 +1,16 @@
 // Notes: small named strings that must survive a crash, such as the block journal.
 import type { DatabaseSync } from 'node:sqlite';
-import { durably, guarded, untilReboot } from './database.ts';
-import { intact, selectChecked } from './rowSums.ts';
+import { transactDurably, transactUnsynced, tryStorage } from './database.ts';
+import { assertIntact, selectChecked } from './rowSums.ts';
 import type { Store } from './types.ts';
 
 /** Creates the store's methods for notes. */
-export function notesOf(
+export function createNoteMethods(
   database: DatabaseSync,
   path: string,
 ): Pick<Store, 'note' | 'notes' | 'putNotes'> {
-  const one = database.prepare(`${selectChecked('value', 'notes')} WHERE name = ?`);
-  const some = database.prepare(
+  const selectOne = database.prepare(`${selectChecked('value', 'notes')} WHERE name = ?`);
+  const selectByPrefix = database.prepare(
     `${selectChecked('name, value', 'notes')} WHERE substr(name, 1, length(?)) = ? ORDER BY name`,
   );
   const put = database.prepare(
@@ -19,23 +19,23 @@ export function notesOf(
   const drop = database.prepare('DELETE FROM notes WHERE name = ?');
   return {
     note: (name) =>
-      guarded(path, () => {
-        const value = intact(one.get(name))?.['value'];
+      tryStorage(path, () => {
+        const value = assertIntact(selectOne.get(name))?.['value'];
         return value === undefined ? undefined : String(value);
       }),
     notes: (prefix) =>
-      guarded(
+      tryStorage(
         path,
         () =>
           new Map(
-            some
+            selectByPrefix
               .all(prefix, prefix)
-              .map(intact)
+              .map(assertIntact)
               .map((row) => [String(row['name']), String(row['value'])]),
           ),
       ),
     putNotes: (notes, lifetime) =>
-      (lifetime === 'boot' ? untilReboot : durably)(database, path, () => {
+      (lifetime === 'boot' ? transactUnsynced : transactDurably)(database, path, () => {
         for (const [name, value] of Object.entries(notes)) {
           if (value === undefined) drop.run(name);
           else put.run({ name, value });

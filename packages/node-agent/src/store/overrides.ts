@@ -10,7 +10,7 @@ type Overrides = Readonly<Partial<Record<Override, boolean>>>;
 
 const overridesNote = 'overrides';
 
-function setIn(options: Overrides): readonly Override[] {
+function enabledOverrides(options: Overrides): readonly Override[] {
   return (['adopt', 'alone'] as const).filter((name) => options[name] === true);
 }
 
@@ -22,7 +22,7 @@ export function repeatedOverrides(
   const note = store.note(overridesNote);
   if (!note.ok) return note;
   const previous = note.value?.split(' ') ?? [];
-  return ok(setIn(options).filter((name) => previous.includes(name)));
+  return ok(enabledOverrides(options).filter((name) => previous.includes(name)));
 }
 
 /** Stores the overrides of this start, if they differ from the stored ones. Codes: `storage-...`. */
@@ -32,6 +32,6 @@ export function storeOverrides(
 ): Result<void> {
   const note = store.note(overridesNote);
   if (!note.ok) return note;
-  const current = setIn(options).join(' ') || undefined;
+  const current = enabledOverrides(options).join(' ') || undefined;
   return current === note.value ? ok(undefined) : store.putNotes({ [overridesNote]: current });
 }

@@ -8,35 +8,35 @@ import { checkVersioned } from '@hedgerow/core/codec';
 import type { MemberId } from '@hedgerow/core/crypto';
 import type { Estate } from '@hedgerow/core/estate';
 import type { AcceptorRecord, Versioned } from '@hedgerow/core/register';
-import { guarded, type Stored, storageRefusal } from './database.ts';
+import { type StorageResult, storageRefusal, tryStorage } from './database.ts';
 
 /** One member's row in the table of registers. */
 interface RegisterRow {
-  load(): Stored<Versioned>;
+  load(): StorageResult<Versioned>;
   /** Writes the register. Call it inside a transaction. */
   write(value: Versioned): void;
 }
 
 /** Returns the reader and writer of the database row that holds this member's register. */
 export function registerRow(database: DatabaseSync, path: string, member: MemberId): RegisterRow {
-  const corrupt = (detail: string): Stored<never> =>
+  const refuseCorrupt = (detail: string): StorageResult<never> =>
     storageRefusal('storage-corrupt', path, `register of ${member}: ${detail}`);
   let put: StatementSync | undefined;
   return {
     load: () => {
-      const found = guarded(
+      const found = tryStorage(
         path,
         () => database.prepare('SELECT value, sum FROM register WHERE member = ?').get(member),
         'storage-corrupt',
       );
       if (!found.ok) return found;
-      if (found.value === undefined) return corrupt('missing');
+      if (found.value === undefined) return refuseCorrupt('missing');
       const { value, sum } = found.value;
-      const parsed = fromText({ text: String(value), sum: String(sum) }, checkVersioned);
-      return parsed.ok ? ok(parsed.value) : corrupt(parsed.error.message);
+      const parsed = decodeRegister({ text: String(value), sum: String(sum) }, checkVersioned);
+      return parsed.ok ? ok(parsed.value) : refuseCorrupt(parsed.error.message);
     },
     write: (value) => {
-      const { text, sum } = toText(value);
+      const { text, sum } = encodeRegister(value);
       put ??= database.prepare(
         'INSERT OR REPLACE INTO register (member, value, sum) VALUES (?, ?, ?)',
       );
@@ -46,7 +46,7 @@ export function registerRow(database: DatabaseSync, path: string, member: Member
 }
 
 /** A register's text with the SHA-256 of it, 64 hex digits. */
-interface Summed {
+interface ChecksummedText {
   readonly text: string;
   readonly sum: string;
 }
@@ -54,43 +54,43 @@ interface Summed {
 /**
  * Encodes a register as one line of JSON, readable with `sqlite3`, and its checksum. Bytes become {"base64": "..."}.
  */
-export function toText(value: Versioned | AcceptorRecord<Estate>): Summed {
-  const text = JSON.stringify(plainOf(value));
-  return { text, sum: sumOf(text) };
+export function encodeRegister(value: Versioned | AcceptorRecord<Estate>): ChecksummedText {
+  const text = JSON.stringify(toJsonValue(value));
+  return { text, sum: checksumOf(text) };
 }
 
 /** Replaces byte arrays with base64, recursively. Skips the holdings, which have none and may number thousands. */
-function plainOf(part: unknown): unknown {
+function toJsonValue(part: unknown): unknown {
   if (typeof part !== 'object' || part === null) return part;
   if (part instanceof Uint8Array) return { base64: Buffer.from(part).toString('base64') };
-  if (Array.isArray(part)) return part.map(plainOf);
+  if (Array.isArray(part)) return part.map(toJsonValue);
   const plain: Record<string, unknown> = { ...part };
   for (const key of Object.keys(plain)) {
     const value = plain[key];
-    if (typeof value === 'object' && key !== 'holdings') plain[key] = plainOf(value);
+    if (typeof value === 'object' && key !== 'holdings') plain[key] = toJsonValue(value);
   }
   return plain;
 }
 
-/** Decodes what `toText` wrote, checking the checksum and each field. Codes: `register-sum`, `register-malformed`. */
-export function fromText<T>(
-  { text, sum }: Summed,
+/** Decodes what `encodeRegister` wrote, checking the checksum and each field. Codes: `register-sum`, `register-malformed`. */
+export function decodeRegister<T>(
+  { text, sum }: ChecksummedText,
   check: (plain: unknown) => Result<T>,
 ): Result<T> {
-  if (sumOf(text) !== sum) return refuse('register-sum', 'its checksum does not match');
+  if (checksumOf(text) !== sum) return refuse('register-sum', 'its checksum does not match');
   try {
-    return check(JSON.parse(text, withBytes));
+    return check(JSON.parse(text, reviveBytes));
   } catch (error) {
     return refuse('register-malformed', (error as Error).message);
   }
 }
 
-function withBytes(_key: string, part: unknown): unknown {
+function reviveBytes(_key: string, part: unknown): unknown {
   if (typeof part !== 'object' || part === null || !('base64' in part)) return part;
   const bytes = Buffer.from(String(part.base64), 'base64');
   return bytes.toString('base64') === part.base64 ? new Uint8Array(bytes) : part;
 }
 
-function sumOf(text: string): string {
+function checksumOf(text: string): string {
   return createHash('sha256').update(text).digest('hex');
 }

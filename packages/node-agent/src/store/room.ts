@@ -9,9 +9,9 @@ import { statfsSync, statSync } from 'node:fs';
 import type { DatabaseSync } from 'node:sqlite';
 import { ok } from '@hedgerow/core';
 import { keepDiskSpace } from '../support/disk.ts';
-import { guarded, type Stored } from './database.ts';
+import { type StorageResult, tryStorage } from './database.ts';
 import type { Store } from './types.ts';
-import { blankHeader, logPages, logPath, pageBytes } from './writeAheadLog.ts';
+import { blankHeader, logPath, maxLogPages, pageBytes } from './writeAheadLog.ts';
 
 /** The size of the log, and of the free pages. */
 const preallocatedBytes = 1024 * 1024;
@@ -26,13 +26,14 @@ export function createPreallocation(
   path: string,
   { putNotes }: Pick<Store, 'putNotes'>,
 ): Pick<Store, 'preallocate' | 'close'> {
-  database.exec(`PRAGMA wal_autocheckpoint = ${logPages}`);
+  database.exec(`PRAGMA wal_autocheckpoint = ${maxLogPages}`);
   return {
-    preallocate(): Stored<void> {
-      const free = guarded(path, () => database.prepare('PRAGMA freelist_count').get());
+    preallocate(): StorageResult<void> {
+      const free = tryStorage(path, () => database.prepare('PRAGMA freelist_count').get());
       if (!free.ok) return free;
-      const hasPages = Number(free.value?.['freelist_count']) * pageBytes >= preallocatedBytes / 2;
-      if ((hasPages && isLogPreallocated(path)) || freeBytes(path) < minFreeBytes)
+      const hasFreePages =
+        Number(free.value?.['freelist_count']) * pageBytes >= preallocatedBytes / 2;
+      if ((hasFreePages && isLogPreallocated(path)) || freeBytes(path) < minFreeBytes)
         return ok(undefined);
       // Writing the filler grows both files, and deleting it shrinks neither.
       const filled = putNotes({ [fillerNote]: '-'.repeat(preallocatedBytes) }, 'boot');

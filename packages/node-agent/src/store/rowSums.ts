@@ -5,7 +5,7 @@ import type { DatabaseSync, SQLOutputValue } from 'node:sqlite';
 import { crc32 } from 'node:zlib';
 
 /** By table, the SQL expression that its column `sum` must equal. */
-export const rowSums = {
+export const rowChecksums = {
   meta: 'row_sum(name, value)',
   updates: 'row_sum(bytes)',
   checkpoint: 'row_sum(bytes, compacted)',
@@ -15,10 +15,10 @@ export const rowSums = {
   token_uses: 'row_sum(token, member)',
 } as const;
 
-type Table = keyof typeof rowSums;
+type Table = keyof typeof rowChecksums;
 
 /** Thrown if a row differs from what was written. `guarded` turns the error into `storage-corrupt`. */
-export class Damage extends Error {}
+export class CorruptionError extends Error {}
 
 /** Defines `row_sum` on a connection. */
 export function defineRowSum(database: DatabaseSync): void {
@@ -35,30 +35,34 @@ export function defineRowSum(database: DatabaseSync): void {
 }
 
 /**
- * Builds a SELECT for these columns that also tests each row's checksum. Pass each row to `intact`, which throws if the
+ * Builds a SELECT for these columns that also tests each row's checksum. Pass each row to `assertIntact`, which throws if the
  * test failed.
  */
 export function selectChecked(columns: string, table: Table): string {
-  return `SELECT ${columns}, iif(sum IS ${rowSums[table]}, NULL, '${table}') AS damaged FROM ${table}`;
+  return `SELECT ${columns}, iif(sum IS ${rowChecksums[table]}, NULL, '${table}') AS damaged FROM ${table}`;
 }
 
-/** Verifies a row from a `selectChecked` query, and returns it. Throws `Damage` if its checksum is wrong. */
-export function intact<Row extends Record<string, SQLOutputValue> | undefined>(row: Row): Row {
-  if (row?.['damaged']) throw new Damage(`a row of table ${row['damaged']} has a wrong checksum`);
+/** Verifies a row from a `selectChecked` query, and returns it. Throws `CorruptionError` if its checksum is wrong. */
+export function assertIntact<Row extends Record<string, SQLOutputValue> | undefined>(
+  row: Row,
+): Row {
+  if (row?.['damaged'])
+    throw new CorruptionError(`a row of table ${row['damaged']} has a wrong checksum`);
   return row;
 }
 
-/** Checks the structure of the file, its indexes, and the rows of `rowSums`. Throws `Damage`, or an error of SQLite. */
+/** Checks the structure of the file, its indexes, and the rows of `rowChecksums`. Throws `CorruptionError`, or an error of SQLite. */
 export function checkRows(database: DatabaseSync): void {
   const found = String(database.prepare('PRAGMA integrity_check(1)').get()?.['integrity_check']);
-  if (found !== 'ok') throw new Damage(found.replace(/\s+/g, ' '));
+  if (found !== 'ok') throw new CorruptionError(found.replace(/\s+/g, ' '));
   // Detect a column name whose case was corrupted. SQL would still match it, but the returned rows would use it as is.
-  const renamed =
+  const miscasedColumnQuery =
     'SELECT c.name FROM sqlite_schema t, pragma_table_info(t.name) c WHERE c.name != lower(c.name)';
-  if (database.prepare(renamed).get() !== undefined) throw new Damage('a column has a wrong name');
-  for (const table of Object.keys(rowSums) as Table[]) {
+  if (database.prepare(miscasedColumnQuery).get() !== undefined)
+    throw new CorruptionError('a column has a wrong name');
+  for (const table of Object.keys(rowChecksums) as Table[]) {
     const damaged = database.prepare(`${selectChecked('sum', table)} WHERE damaged NOT NULL`);
     // Skip the name log, which is too long for one turn of the event loop. Each start checks it page by page instead.
-    if (table !== 'name_log') intact(damaged.get());
+    if (table !== 'name_log') assertIntact(damaged.get());
   }
 }

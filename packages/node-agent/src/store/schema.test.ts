@@ -1,6 +1,6 @@
 import { DatabaseSync } from 'node:sqlite';
 import { expect, it } from 'vitest';
-import { checkSchema, schema, schemaOf } from './schema.ts';
+import { checkSchema, readSchemaVersion, schema } from './schema.ts';
 
 /** A database of today's schema with one note, and the number of that schema. */
 function today() {
@@ -23,7 +23,7 @@ it('runs the migrations in order, once', () => {
   const steps = { [version]: addColumn, [version + 1]: fillColumn };
   expect(checkSchema(database, 'db', version + 2, steps).ok).toBe(true);
   expect(checkSchema(database, 'db', version + 2, steps).ok).toBe(true);
-  expect(schemaOf(database, 'db')).toEqual({ ok: true, value: version + 2 });
+  expect(readSchemaVersion(database, 'db')).toEqual({ ok: true, value: version + 2 });
   expect(notes()).toEqual([{ name: 'kept', value: 'yes', later: 'yes' }]);
 });
 
@@ -34,6 +34,6 @@ it.each([
   const { database, version, notes } = today();
   const steps = { [version]: addColumn, ...(second && { [version + 1]: second }) };
   expect(checkSchema(database, 'db', version + 2, steps)).toMatchObject({ error: { code } });
-  expect(schemaOf(database, 'db')).toEqual({ ok: true, value: version });
+  expect(readSchemaVersion(database, 'db')).toEqual({ ok: true, value: version });
   expect(notes()).toEqual([{ name: 'kept', value: 'yes' }]);
 });

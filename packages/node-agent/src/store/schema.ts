@@ -1,8 +1,8 @@
 // The database schema. `PRAGMA user_version` is its version, and `application_id` marks the file as Hedgerow's.
 import type { DatabaseSync } from 'node:sqlite';
 import { ok, refuse } from '@hedgerow/core';
-import { durably, guarded, type Stored, storageRefusal } from './database.ts';
-import { rowSums } from './rowSums.ts';
+import { type StorageResult, storageRefusal, transactDurably, tryStorage } from './database.ts';
+import { rowChecksums } from './rowSums.ts';
 
 /**
  * The schema that this program writes. What each version added:
@@ -20,15 +20,15 @@ const schemaVersion = 11;
 const encryptionSchema = 12;
 
 /** The checksum column (see rowSums.ts). It has a default, because a schema migration could not add it otherwise. */
-const sum = 'sum INTEGER NOT NULL DEFAULT 0';
+const checksumColumn = 'sum INTEGER NOT NULL DEFAULT 0';
 
 /** The table for the latest checkpoint. `compacted` is 1 once the updates that the checkpoint covers are removed. */
 const checkpointTable = `CREATE TABLE checkpoint (
-    id INTEGER PRIMARY KEY CHECK (id = 1), bytes BLOB NOT NULL, compacted INTEGER NOT NULL, ${sum}
+    id INTEGER PRIMARY KEY CHECK (id = 1), bytes BLOB NOT NULL, compacted INTEGER NOT NULL, ${checksumColumn}
   ) STRICT;`;
 
 /** The table for this node's copy of the name log, which has the names of `durable=only` pools. */
-const nameLogTable = `CREATE TABLE name_log (key TEXT PRIMARY KEY, value TEXT NOT NULL, ${sum}) STRICT, WITHOUT ROWID;`;
+const nameLogTable = `CREATE TABLE name_log (key TEXT PRIMARY KEY, value TEXT NOT NULL, ${checksumColumn}) STRICT, WITHOUT ROWID;`;
 
 /** The SQL that makes the next schema out of each older one, by the number of the older one. */
 export type Migrations = Readonly<Record<number, string>>;
@@ -41,7 +41,7 @@ const migrations: Migrations = {
   6: (['meta', 'updates', 'notes', 'tokens', 'token_uses'] as const)
     .map(
       (table) =>
-        `ALTER TABLE ${table} ADD COLUMN ${sum}; UPDATE ${table} SET sum = ${rowSums[table]};`,
+        `ALTER TABLE ${table} ADD COLUMN ${checksumColumn}; UPDATE ${table} SET sum = ${rowChecksums[table]};`,
     )
     .join('\n'),
   7: checkpointTable,
@@ -54,7 +54,7 @@ const migrations: Migrations = {
 };
 
 /** The schema of 0.1.0 (commit 623671a). Its clusters have no authority, so they are imported instead of migrated. */
-export const schemaOf623671a = 2;
+export const v010Schema = 2;
 
 /** The schema version that marks an exported database of 0.1.0, so that no agent of any version starts on it again. */
 export const exportedSchema = 623_671;
@@ -67,16 +67,16 @@ export const schema: string = `
   PRAGMA application_id = ${applicationId};
   PRAGMA user_version = ${schemaVersion};
   -- who this store belongs to; written once
-  CREATE TABLE meta (name TEXT PRIMARY KEY, value ANY NOT NULL, ${sum}) STRICT, WITHOUT ROWID;
+  CREATE TABLE meta (name TEXT PRIMARY KEY, value ANY NOT NULL, ${checksumColumn}) STRICT, WITHOUT ROWID;
   -- ballot and estate as JSON, with the SHA-256 of that text
   CREATE TABLE register (member TEXT PRIMARY KEY, value TEXT NOT NULL, sum TEXT NOT NULL) STRICT;
   -- entries of the replicated set, in the order in which they came
-  CREATE TABLE updates (id INTEGER PRIMARY KEY, bytes BLOB NOT NULL, ${sum}) STRICT;
+  CREATE TABLE updates (id INTEGER PRIMARY KEY, bytes BLOB NOT NULL, ${checksumColumn}) STRICT;
   -- the latest checkpoint of the replicated set
   ${checkpointTable}
   ${nameLogTable}
   -- small things to remember: what this boot published, intents
-  CREATE TABLE notes (name TEXT PRIMARY KEY, value TEXT NOT NULL, ${sum}) STRICT, WITHOUT ROWID;
+  CREATE TABLE notes (name TEXT PRIMARY KEY, value TEXT NOT NULL, ${checksumColumn}) STRICT, WITHOUT ROWID;
   -- registers that are kept for others, as JSON with the SHA-256 of that text, until their epoch is over
   CREATE TABLE acceptors (
     owner TEXT NOT NULL, epoch INTEGER NOT NULL, value TEXT NOT NULL, sum TEXT NOT NULL,
@@ -84,11 +84,11 @@ export const schema: string = `
   ) STRICT;
   -- join tokens that were made or used here, without their secrets
   CREATE TABLE tokens (
-    id TEXT PRIMARY KEY, invitation BLOB NOT NULL, revoked INTEGER NOT NULL, ${sum}
+    id TEXT PRIMARY KEY, invitation BLOB NOT NULL, revoked INTEGER NOT NULL, ${checksumColumn}
   ) STRICT, WITHOUT ROWID;
   -- who joined by them
   CREATE TABLE token_uses (
-    token TEXT NOT NULL, member TEXT NOT NULL, ${sum}, PRIMARY KEY (token, member)
+    token TEXT NOT NULL, member TEXT NOT NULL, ${checksumColumn}, PRIMARY KEY (token, member)
   ) STRICT, WITHOUT ROWID;
 `;
 
@@ -96,8 +96,8 @@ export const schema: string = `
  * Reads a database's schema version, and refuses another program's database. A database counts as damaged if it is
  * empty, or has Hedgerow's tables under another application id.
  */
-export function schemaOf(database: DatabaseSync, path: string): Stored<number> {
-  const found = guarded(
+export function readSchemaVersion(database: DatabaseSync, path: string): StorageResult<number> {
+  const found = tryStorage(
     path,
     () => ({
       application: pragma(database, 'application_id'),
@@ -125,38 +125,40 @@ export function schemaOf(database: DatabaseSync, path: string): Stored<number> {
 export function checkSchema(
   database: DatabaseSync,
   path: string,
-  wanted: number = schemaVersion,
-  known: Migrations = migrations,
-): Stored<void> {
-  const found = schemaOf(database, path);
+  targetVersion: number = schemaVersion,
+  knownMigrations: Migrations = migrations,
+): StorageResult<void> {
+  const found = readSchemaVersion(database, path);
   if (!found.ok) return found;
   const version = found.value;
-  if (version === wanted) return ok(undefined);
-  if (version === encryptionSchema && wanted === schemaVersion) return ok(undefined);
-  if (version === schemaOf623671a || version === exportedSchema) return notImported(path, version);
-  const detail = `schema ${version}, known is ${wanted}`;
-  if (version > wanted) return storageRefusal('storage-newer', path, detail);
+  if (version === targetVersion) return ok(undefined);
+  if (version === encryptionSchema && targetVersion === schemaVersion) return ok(undefined);
+  if (version === v010Schema || version === exportedSchema) return refuseNotImported(path, version);
+  const detail = `schema ${version}, known is ${targetVersion}`;
+  if (version > targetVersion) return storageRefusal('storage-newer', path, detail);
   const steps: string[] = [];
-  for (let from = version; from < wanted; from++) {
-    const step = known[from];
+  for (let from = version; from < targetVersion; from++) {
+    const step = knownMigrations[from];
     if (step === undefined) return storageRefusal('storage-older', path, detail);
     steps.push(step);
   }
-  return durably(database, path, () => {
+  return transactDurably(database, path, () => {
     for (const step of steps) database.exec(step);
-    database.exec(`PRAGMA user_version = ${wanted}`);
+    database.exec(`PRAGMA user_version = ${targetVersion}`);
   });
 }
 
 /** See `Store.markEncryption`. */
-export function markEncryption(database: DatabaseSync, path: string): Stored<void> {
-  const version = guarded(path, () => pragma(database, 'user_version'));
+export function markEncryption(database: DatabaseSync, path: string): StorageResult<void> {
+  const version = tryStorage(path, () => pragma(database, 'user_version'));
   if (!version.ok) return version;
   if (version.value >= encryptionSchema) return ok(undefined);
-  return durably(database, path, () => database.exec(`PRAGMA user_version = ${encryptionSchema}`));
+  return transactDurably(database, path, () =>
+    database.exec(`PRAGMA user_version = ${encryptionSchema}`),
+  );
 }
 
-function notImported(path: string, version: number): Stored<never> {
+function refuseNotImported(path: string, version: number): StorageResult<never> {
   const next =
     version === exportedSchema
       ? 'This node is exported already: "hedgerow import 623671a" lists the steps that remain'

@@ -31,7 +31,7 @@ describe('the state directory of a member', () => {
 
   function openedState(): ReturnType<typeof openState> {
     const result = openState(state);
-    if (result.ok) stores.keep(result.value.store);
+    if (result.ok) stores.track(result.value.store);
     return result;
   }
 

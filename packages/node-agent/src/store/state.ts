@@ -65,7 +65,7 @@ export function createState(directory: string, key: AgentKey, contents: NewStore
   removeDurably(draft);
   const written = writeKey(draft, key);
   const created = written.ok ? createStore(directory, contents) : written;
-  if (created.ok) return finishKey(directory, key.member);
+  if (created.ok) return commitDraftKey(directory, key.member);
   removeDurably(draft);
   return created;
 }
@@ -78,11 +78,11 @@ export function openState(directory: string, options: StoreOptions = {}): Result
   if (!dropped.ok) return dropped;
   const finished = finishInterruptedClose(directory);
   if (!finished.ok) return finished;
-  const whole = checkWhole(directory);
-  if (!whole.ok) return whole;
+  const complete = checkHasDatabase(directory);
+  if (!complete.ok) return complete;
   const store = openStore(directory, options);
   if (!store.ok) return store;
-  const key = ownKey(directory, store.value.identity.member);
+  const key = loadMemberKey(directory, store.value.identity.member);
   if (!key.ok) {
     store.value.close();
     return key;
@@ -92,20 +92,20 @@ export function openState(directory: string, options: StoreOptions = {}): Result
 }
 
 /** The temporary names of a key and of a database that were being created. */
-const unfinished = /^(key\.\w+\.new|hedgerow\.db\.[0-9a-f]{12}\.new(-journal)?)$/;
+const tempFilePattern = /^(key\.\w+\.new|hedgerow\.db\.[0-9a-f]{12}\.new(-journal)?)$/;
 
 /** Removes the files of interrupted writes, which can hold keys. Call it only while a whole state is open and locked. */
 function removeLeftovers(directory: string): void {
   removeDrafts(directory);
   try {
     for (const name of namesIn(directory))
-      if (unfinished.test(name)) removeDurably(join(directory, name));
+      if (tempFilePattern.test(name)) removeDurably(join(directory, name));
   } catch {
     // The state is usable, and the next start tries again.
   }
 }
 
-function checkWhole(directory: string): Result<void> {
+function checkHasDatabase(directory: string): Result<void> {
   const hasDatabase = existsSync(databasePath(directory));
   const hasKey = existsSync(keyPath(directory));
   if (hasDatabase) return ok(undefined);
@@ -123,9 +123,9 @@ function checkWhole(directory: string): Result<void> {
   );
 }
 
-function ownKey(directory: string, member: MemberId): Result<AgentKey> {
+function loadMemberKey(directory: string, member: MemberId): Result<AgentKey> {
   if (!existsSync(keyPath(directory)) && existsSync(draftKeyPath(directory, member))) {
-    const finished = finishKey(directory, member);
+    const finished = commitDraftKey(directory, member);
     if (!finished.ok) return finished;
   }
   const key = loadKey(keyPath(directory));
@@ -146,7 +146,7 @@ function ownKey(directory: string, member: MemberId): Result<AgentKey> {
 }
 
 /** Renames the draft key to its final path. Code: `state-io`. */
-export function finishKey(directory: string, member: MemberId): Result<void> {
+export function commitDraftKey(directory: string, member: MemberId): Result<void> {
   try {
     renameDurably(draftKeyPath(directory, member), keyPath(directory));
     return ok(undefined);
@@ -170,16 +170,16 @@ export function prepareKey(directory: string, key: AgentKey = createKey()): Resu
   const prepared = prepareStateDirectory(directory);
   if (!prepared.ok) return prepared;
   const path = preparedKeyPath(directory);
-  const former = loadKey(path);
-  if (former.ok || former.error.code !== 'key-missing') return former;
+  const existing = loadKey(path);
+  if (existing.ok || existing.error.code !== 'key-missing') return existing;
   const written = writeKey(path, key);
   return written.ok ? ok(key) : written;
 }
 
 /** The key for a new member: the prepared one if it exists, otherwise a new one. */
 export function keyForNewMember(directory: string): Result<AgentKey> {
-  const former = loadKey(preparedKeyPath(directory));
-  return former.ok || former.error.code !== 'key-missing' ? former : ok(createKey());
+  const existing = loadKey(preparedKeyPath(directory));
+  return existing.ok || existing.error.code !== 'key-missing' ? existing : ok(createKey());
 }
 
 /** True if `prepareKey` has stored a key that no member uses yet. */
@@ -194,13 +194,13 @@ export function hasPreparedKey(directory: string): boolean {
 function dropUsedKey(directory: string): Result<void> {
   if (!hasPreparedKey(directory) || checkUnused(directory).ok) return ok(undefined);
   try {
-    return ok(forgetPreparedKey(directory));
+    return ok(deletePreparedKey(directory));
   } catch (error) {
     return refuse('state-io', `The used key could not be removed: ${(error as Error).message}.`);
   }
 }
 
 /** Deletes the prepared key, once it has become the member's or is no longer needed. */
-export function forgetPreparedKey(directory: string): void {
+export function deletePreparedKey(directory: string): void {
   removeDurably(preparedKeyPath(directory));
 }

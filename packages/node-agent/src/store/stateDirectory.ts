@@ -46,7 +46,7 @@ const remedies: Readonly<Record<string, string>> = {
 export function prepareStateDirectory(path: string): Result<void, Refusal<StateDirectoryFault>> {
   try {
     mkdirDurably(path, 0o700);
-    closeEmpty(path);
+    restrictIfEmpty(path);
   } catch (error) {
     const { code = '', message } = causeOf(path, error as NodeJS.ErrnoException);
     const advice = remedies[code] ?? 'Create it (mode 0700), or choose another with `stateDir`';
@@ -59,10 +59,10 @@ export function prepareStateDirectory(path: string): Result<void, Refusal<StateD
 }
 
 /** Removes other users' access to an empty directory. Never adds rights for the owner, whose lack may be deliberate. */
-function closeEmpty(path: string): void {
+function restrictIfEmpty(path: string): void {
   const { uid, mode } = statSync(path);
-  const isOpen = (mode & 0o077) !== 0 && (mode & 0o700) === 0o700;
-  if (isOpen && uid === geteuid?.() && readdirSync(path).length === 0) chmodSync(path, 0o700);
+  const isShared = (mode & 0o077) !== 0 && (mode & 0o700) === 0o700;
+  if (isShared && uid === geteuid?.() && readdirSync(path).length === 0) chmodSync(path, 0o700);
 }
 
 /**
@@ -70,10 +70,10 @@ function closeEmpty(path: string): void {
  * can mislead: on a read-only file system, it is ENOENT.
  */
 function causeOf(path: string, error: NodeJS.ErrnoException): NodeJS.ErrnoException {
-  let there = path;
-  while (!existsSync(there)) there = dirname(there);
+  let ancestor = path;
+  while (!existsSync(ancestor)) ancestor = dirname(ancestor);
   try {
-    accessSync(there, constants.W_OK);
+    accessSync(ancestor, constants.W_OK);
     return error;
   } catch (cause) {
     return cause as NodeJS.ErrnoException;
@@ -89,7 +89,7 @@ export function checkStateDirectory(path: string): Result<void, Refusal<StateDir
   try {
     stat = statSync(path);
   } catch (error) {
-    if ((error as NodeJS.ErrnoException).code !== 'ENOENT') return unusable(path, error);
+    if ((error as NodeJS.ErrnoException).code !== 'ENOENT') return refuseUnusable(path, error);
     return refuse(
       'state-missing',
       `There is no state directory ${path}: this host is not in a cluster yet. Create one with \`hedgerow ` +
@@ -97,7 +97,7 @@ export function checkStateDirectory(path: string): Result<void, Refusal<StateDir
     );
   }
   if (!stat.isDirectory()) return notADirectory(path);
-  const access = isGroupVolume(stat) ? closeFiles(path) : checkPrivate(path);
+  const access = isGroupVolume(stat) ? restrictSecretFiles(path) : checkPrivate(path);
   return access.ok ? (checkWritable(path) ?? access) : access;
 }
 
@@ -120,7 +120,7 @@ function isGroupVolume({ mode, uid, gid }: Stats): boolean {
 }
 
 /** Removes the group's access to the keys and the database, which Kubernetes grants again at each mount. */
-function closeFiles(path: string): Result<void, Refusal<StateDirectoryFault>> {
+function restrictSecretFiles(path: string): Result<void, Refusal<StateDirectoryFault>> {
   try {
     for (const name of readdirSync(path).filter((each) => secretFiles.test(each))) {
       const file = join(path, name);
@@ -129,7 +129,7 @@ function closeFiles(path: string): Result<void, Refusal<StateDirectoryFault>> {
     }
     return ok(undefined);
   } catch (error) {
-    return unusable(path, error);
+    return refuseUnusable(path, error);
   }
 }
 
@@ -139,7 +139,7 @@ export function checkStatePath(path: string): Result<void, Refusal<StateDirector
     const stat = statSync(path, { throwIfNoEntry: false });
     return stat === undefined || stat.isDirectory() ? ok(undefined) : notADirectory(path);
   } catch (error) {
-    return unusable(path, error);
+    return refuseUnusable(path, error);
   }
 }
 
@@ -150,7 +150,7 @@ function notADirectory(path: string): Result<never, Refusal<StateDirectoryFault>
   );
 }
 
-function unusable(path: string, error: unknown): Result<never, Refusal<StateDirectoryFault>> {
+function refuseUnusable(path: string, error: unknown): Result<never, Refusal<StateDirectoryFault>> {
   const why = fileErrorText(error);
   return refuse(
     'state-io',

@@ -6,17 +6,23 @@ import { ok, type Result, refuse } from '@hedgerow/core';
 import type { Versioned } from '@hedgerow/core/register';
 import { acceptorRows } from './acceptorRows.ts';
 import { BackgroundWriter } from './backgroundWriter.ts';
-import { durably, guarded, openDatabase, type Stored, storageRefusal } from './database.ts';
+import {
+  openDatabase,
+  type StorageResult,
+  storageRefusal,
+  transactDurably,
+  tryStorage,
+} from './database.ts';
 import { lockDirectory } from './directoryLock.ts';
-import { LogWitness } from './logWitness.ts';
+import { WalMonitor } from './logWitness.ts';
 import { readMeta } from './meta.ts';
 import { nameLogRows } from './nameLogRows.ts';
-import { notesOf } from './notes.ts';
+import { createNoteMethods } from './notes.ts';
 import { registerRow } from './registerRow.ts';
 import { createPreallocation } from './room.ts';
 import { checkRows } from './rowSums.ts';
 import { checkSchema, markEncryption } from './schema.ts';
-import { tokensOf } from './tokens.ts';
+import { createTokenMethods } from './tokens.ts';
 import type { Store, Write } from './types.ts';
 import { checkpointRow, updateLog } from './updateLog.ts';
 import { syncLog } from './writeAheadLog.ts';
@@ -43,7 +49,7 @@ export function openStore(directory: string, options: StoreOptions = {}): Result
     return storageRefusal('storage-corrupt', path, 'the file is empty');
   const unlock = lockDirectory(directory, 'store');
   if (!unlock.ok) return unlock;
-  let store: Stored<Store> | undefined;
+  let store: StorageResult<Store> | undefined;
   try {
     store = openLocked(path, options, unlock.value);
     return store;
@@ -52,29 +58,29 @@ export function openStore(directory: string, options: StoreOptions = {}): Result
   }
 }
 
-function openLocked(path: string, options: StoreOptions, unlock: () => void): Stored<Store> {
+function openLocked(path: string, options: StoreOptions, unlock: () => void): StorageResult<Store> {
   const opened = openDatabase(path);
   if (!opened.ok) return opened;
   const checked = checkDatabase(opened.value, path);
-  const store = checked.ok ? storeOn(opened.value, path, options, unlock) : checked;
+  const store = checked.ok ? assembleStore(opened.value, path, options, unlock) : checked;
   if (!store.ok) opened.value.close();
   return store;
 }
 
 /** Migrates the database and checks its rows. After the migration, a missing table or column means damage. */
-function checkDatabase(database: DatabaseSync, path: string): Stored<void> {
+function checkDatabase(database: DatabaseSync, path: string): StorageResult<void> {
   const synced = syncLog(path);
   if (!synced.ok) return synced;
   const migrated = checkSchema(database, path);
-  return migrated.ok ? guarded(path, () => checkRows(database), 'storage-corrupt') : migrated;
+  return migrated.ok ? tryStorage(path, () => checkRows(database), 'storage-corrupt') : migrated;
 }
 
-function storeOn(
+function assembleStore(
   database: DatabaseSync,
   path: string,
   options: StoreOptions,
   unlock: () => void,
-): Stored<Store> {
+): StorageResult<Store> {
   if (options.maxBytes !== undefined) limitSize(database, options.maxBytes);
   const meta = readMeta(database, path);
   if (!meta.ok) return meta;
@@ -85,20 +91,22 @@ function storeOn(
   const { append, load, numberOf, read, compact } = updateLog(database, path);
   const acceptors = acceptorRows(database, path, append);
   if (!acceptors.ok) return acceptors;
-  const notes = notesOf(database, path);
+  const notes = createNoteMethods(database, path);
   const preallocation = createPreallocation(database, path, notes);
-  const witness = LogWitness.open(path);
-  if (!witness.ok) return witness;
-  const background = new BackgroundWriter(database, path, witness.value);
+  const monitor = WalMonitor.open(path);
+  if (!monitor.ok) return monitor;
+  const background = new BackgroundWriter(database, path, monitor.value);
   let last = loaded.value;
 
-  const persist = (write: Write): Stored<void> => {
+  const persist = (write: Write): StorageResult<void> => {
     const next = write.register ?? last;
     if (isBefore(next, last)) {
-      throw new Error(`the register went back from ballot ${textOf(last)} to ${textOf(next)}`);
+      throw new Error(
+        `the register went back from ballot ${ballotText(last)} to ${ballotText(next)}`,
+      );
     }
     const updates = write.updates ?? [];
-    const written = durably(database, path, () => {
+    const written = transactDurably(database, path, () => {
       if (write.register !== undefined) register.write(write.register);
       for (const update of updates) append(update);
     });
@@ -122,7 +130,7 @@ function storeOn(
     ...nameLogRows(database, path, background),
     ...notes,
     markEncryption: () => markEncryption(database, path),
-    ...tokensOf(database, path),
+    ...createTokenMethods(database, path),
     preallocate: preallocation.preallocate,
     close() {
       try {
@@ -143,10 +151,10 @@ function limitSize(database: DatabaseSync, maxBytes: number): void {
 
 /** True if `one` has an earlier epoch, or an earlier ballot in the same epoch. Each epoch begins at ballot 0. */
 function isBefore(one: Versioned, other: Versioned): boolean {
-  const epochs = one.estate.guardians.epoch - other.estate.guardians.epoch;
-  return epochs === 0 ? one.ballot.counter < other.ballot.counter : epochs < 0;
+  const epochDifference = one.estate.guardians.epoch - other.estate.guardians.epoch;
+  return epochDifference === 0 ? one.ballot.counter < other.ballot.counter : epochDifference < 0;
 }
 
-function textOf({ ballot, estate }: Versioned): string {
+function ballotText({ ballot, estate }: Versioned): string {
   return `${ballot.counter} of epoch ${estate.guardians.epoch}`;
 }

@@ -68,13 +68,13 @@ export class TestStores {
   readonly #open: Store[] = [];
 
   /** Registers a store to be closed at the end of the test, if it is still open then. */
-  keep(store: Store): Store {
+  track(store: Store): Store {
     this.#open.push(store);
     return store;
   }
 
   open(options: StoreOptions = {}): Store {
-    return this.keep(must(openStore(this.directory, options)));
+    return this.track(must(openStore(this.directory, options)));
   }
 
   close(store: Store): void {

@@ -14,9 +14,9 @@ const token = { id: 'token', invitation: new Uint8Array([1, 2]) };
 
 it('tokens, their uses and their revocations survive a restart', () => {
   const store = stores.open();
-  must(store.noteToken(token));
-  must(store.noteToken(token, key.member));
-  must(store.noteToken({ id: 'other', invitation: new Uint8Array([3]) }, otherKey.member));
+  must(store.recordToken(token));
+  must(store.recordToken(token, key.member));
+  must(store.recordToken({ id: 'other', invitation: new Uint8Array([3]) }, otherKey.member));
   expect(must(store.revokeToken('other'))).toBe(true);
   expect(must(store.revokeToken('none'))).toBe(false);
   expect(must(stores.reopen(store).tokens())).toEqual([
@@ -28,7 +28,7 @@ it('tokens, their uses and their revocations survive a restart', () => {
 it('a repeated join counts as one use of a token, and a further use does not undo its revocation', () => {
   const store = stores.open();
   for (const member of [key.member, key.member, otherKey.member]) {
-    must(store.noteToken(token, member));
+    must(store.recordToken(token, member));
     must(store.revokeToken(token.id));
   }
   expect(must(store.tokens())).toEqual([

@@ -1,20 +1,22 @@
 // The join tokens that were created or used on this node, and the members that joined with them. A use is stored before
 // the admission, so that a crash cannot make it available again.
 import type { DatabaseSync } from 'node:sqlite';
-import { durably, guarded } from './database.ts';
-import { intact, selectChecked } from './rowSums.ts';
+import { transactDurably, tryStorage } from './database.ts';
+import { assertIntact, selectChecked } from './rowSums.ts';
 import type { Store } from './types.ts';
 
 /** Creates the store's methods for join tokens. */
-export function tokensOf(
+export function createTokenMethods(
   database: DatabaseSync,
   path: string,
-): Pick<Store, 'tokens' | 'noteToken' | 'revokeToken' | 'dropTokens'> {
-  const all = database.prepare(`${selectChecked('id, invitation, revoked', 'tokens')} ORDER BY id`);
-  const uses = database.prepare(
+): Pick<Store, 'tokens' | 'recordToken' | 'revokeToken' | 'dropTokens'> {
+  const selectTokens = database.prepare(
+    `${selectChecked('id, invitation, revoked', 'tokens')} ORDER BY id`,
+  );
+  const selectUses = database.prepare(
     `${selectChecked('member', 'token_uses')} WHERE token = ? ORDER BY member`,
   );
-  const note = database.prepare(
+  const insertToken = database.prepare(
     'INSERT OR IGNORE INTO tokens (id, invitation, revoked, sum) VALUES (:id, :invitation, 0, row_sum(:id, :invitation, 0))',
   );
   const use = database.prepare(
@@ -25,34 +27,34 @@ export function tokensOf(
   );
   return {
     tokens: () =>
-      guarded(path, () =>
-        all
+      tryStorage(path, () =>
+        selectTokens
           .all()
-          .map(intact)
+          .map(assertIntact)
           .map(({ id, invitation, revoked }) => ({
             id: String(id),
             invitation: Uint8Array.from(invitation as Uint8Array),
             isRevoked: revoked === 1,
-            members: uses
+            members: selectUses
               .all(id as string)
-              .map(intact)
+              .map(assertIntact)
               .map(({ member }) => String(member)),
           })),
       ),
-    noteToken: ({ id, invitation }, member) =>
-      durably(database, path, () => {
-        note.run({ id, invitation });
+    recordToken: ({ id, invitation }, member) =>
+      transactDurably(database, path, () => {
+        insertToken.run({ id, invitation });
         if (member !== undefined) use.run({ id, member });
       }),
-    revokeToken: (id) => durably(database, path, () => revoke.run(id).changes > 0),
-    dropTokens: (ids, single) =>
-      durably(database, path, () => {
+    revokeToken: (id) => transactDurably(database, path, () => revoke.run(id).changes > 0),
+    dropTokens: (ids, singleUses) =>
+      transactDurably(database, path, () => {
         for (const id of ids) {
           database.prepare('DELETE FROM tokens WHERE id = ?').run(id);
           database.prepare('DELETE FROM token_uses WHERE token = ?').run(id);
         }
         const drop = database.prepare('DELETE FROM token_uses WHERE token = ? AND member = ?');
-        for (const use of single) drop.run(...use);
+        for (const use of singleUses) drop.run(...use);
       }),
   };
 }

@@ -1,7 +1,7 @@
 import type { MemberId, NetworkId } from '@hedgerow/core/crypto';
 import type { Estate } from '@hedgerow/core/estate';
 import type { AcceptorRecord, Versioned } from '@hedgerow/core/register';
-import type { Stored } from './database.ts';
+import type { StorageResult } from './database.ts';
 
 /** The values that are fixed when a store is created. */
 export interface StoreIdentity {
@@ -59,78 +59,84 @@ export interface Store {
   readonly storeId: string;
   readonly identity: StoreIdentity;
   /** The member's own register, checked against its sum. */
-  loadRegister(): Stored<Versioned>;
+  loadRegister(): StorageResult<Versioned>;
   /** The registers that this node stores as a guardian, each verified against its checksum. */
-  loadAcceptors(): Stored<readonly AcceptorRecord<Estate>[]>;
+  loadAcceptors(): StorageResult<readonly AcceptorRecord<Estate>[]>;
   /**
    * Stores this guardian's state for one epoch of a member's register, and appends `updates` in the same transaction.
    * Throws if the promised ballot decreases, which would be a bug.
    */
-  persistAcceptor(record: AcceptorRecord<Estate>, updates?: readonly Uint8Array[]): Stored<void>;
+  persistAcceptor(
+    record: AcceptorRecord<Estate>,
+    updates?: readonly Uint8Array[],
+  ): StorageResult<void>;
   /**
    * Deletes this guardian's state for one epoch of a member's register. The caller must first store the proof that the
    * epoch has ended.
    */
-  dropAcceptor(owner: MemberId, epoch: number): Stored<void>;
+  dropAcceptor(owner: MemberId, epoch: number): StorageResult<void>;
   /**
    * Loads the stored updates of the replicated set, oldest first. With arguments, it loads at most `limit` updates whose
    * numbers follow `after`.
    */
-  loadUpdates(after?: number, limit?: number): Stored<readonly Uint8Array[]>;
+  loadUpdates(after?: number, limit?: number): StorageResult<readonly Uint8Array[]>;
   /** Returns the row number of an update that this store loaded or stored. The number is valid until `compact`. */
   numberOf(update: Uint8Array): number | undefined;
   /** The update of this number, if there is one. */
-  readUpdate(number: number): Stored<Uint8Array | undefined>;
+  readUpdate(number: number): StorageResult<Uint8Array | undefined>;
   /** Stores the register, updates or both in one transaction. Throws if the ballot decreases, which would be a bug. */
-  persist(write: Write): Stored<void>;
+  persist(write: Write): StorageResult<void>;
   /** Stores updates that other members sent. */
-  appendUpdates(updates: readonly Uint8Array[]): Stored<void>;
+  appendUpdates(updates: readonly Uint8Array[]): StorageResult<void>;
   /** The latest checkpoint, if there is one. */
-  loadCheckpoint(): Stored<StoredCheckpoint | undefined>;
+  loadCheckpoint(): StorageResult<StoredCheckpoint | undefined>;
   /**
    * Replaces the stored checkpoint, and appends `update` in the same transaction. The updates that the checkpoint covers
    * stay in the database until `compact` is called.
    */
-  persistCheckpoint(bytes: Uint8Array, update?: Uint8Array): Stored<void>;
+  persistCheckpoint(bytes: Uint8Array, update?: Uint8Array): StorageResult<void>;
   /**
    * Replaces all stored updates with these, which must contain every entry that the stored checkpoint does not cover.
    * The numbers of earlier updates are reused.
    */
-  compact(whole: readonly Uint8Array[]): Stored<void>;
+  compact(updates: readonly Uint8Array[]): StorageResult<void>;
   /** Up to `limit` rows of the name log whose keys follow `after`, in order, each verified against its checksum. */
   loadNameLog(
     after: string,
     limit: number,
-  ): Stored<readonly (readonly [key: string, value: string])[]>;
+  ): StorageResult<readonly (readonly [key: string, value: string])[]>;
   /**
    * Sets rows of the name log, or removes those that are undefined, in one transaction. It syncs on another thread,
    * and then calls `done`. That is a callback because the simulator cannot wait for a promise.
    */
   persistNameLog(
     rows: ReadonlyMap<string, string | undefined>,
-    done: (stored: Stored<void>) => void,
+    done: (stored: StorageResult<void>) => void,
   ): void;
   /** Returns the note with this name, or undefined if there is none. */
-  note(name: string): Stored<string | undefined>;
+  note(name: string): StorageResult<string | undefined>;
   /** Returns the notes whose names start with `prefix`, keyed by name. */
-  notes(prefix: string): Stored<ReadonlyMap<string, string>>;
+  notes(prefix: string): StorageResult<ReadonlyMap<string, string>>;
   /**
    * Sets notes, or removes those that are undefined, in one transaction. With the lifetime `boot`, the write is not
    * synced, so it survives a crash of the agent but perhaps not one of the machine.
    */
-  putNotes(notes: Readonly<Record<string, string | undefined>>, lifetime?: 'boot'): Stored<void>;
+  putNotes(
+    notes: Readonly<Record<string, string | undefined>>,
+    lifetime?: 'boot',
+  ): StorageResult<void>;
   /** Raises the schema, so that releases which cannot read tunnel keys refuse this database. */
-  markEncryption(): Stored<void>;
+  markEncryption(): StorageResult<void>;
   /** All join tokens that this store knows. */
-  tokens(): Stored<readonly KnownToken[]>;
+  tokens(): StorageResult<readonly KnownToken[]>;
   /** Records a token and, with `member`, that member's use of it. Existing rows are unchanged. */
-  noteToken(token: Pick<KnownToken, 'id' | 'invitation'>, member?: MemberId): Stored<void>;
+  recordToken(token: Pick<KnownToken, 'id' | 'invitation'>, member?: MemberId): StorageResult<void>;
   /** Marks the token as revoked on this node. Returns whether it is known. */
-  revokeToken(id: MemberId): Stored<boolean>;
+  revokeToken(id: MemberId): StorageResult<boolean>;
   /** Removes the tokens in `ids` with all their recorded uses, and also the records in `uses`, in one transaction. */
-  dropTokens(ids: readonly MemberId[], uses: readonly TokenUse[]): Stored<void>;
+  dropTokens(ids: readonly MemberId[], uses: readonly TokenUse[]): StorageResult<void>;
   /** Takes disk space in advance for later writes, unless the store has enough or the disk is nearly full. */
-  preallocate(): Stored<void>;
+  preallocate(): StorageResult<void>;
   /** Closes the database and releases its lock. No method may be called afterwards. */
   close(): void;
 }

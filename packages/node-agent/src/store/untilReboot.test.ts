@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { must } from '@hedgerow/core';
 import { expect, it, onTestFinished } from 'vitest';
-import { durably, openDatabase, untilReboot } from './database.ts';
+import { openDatabase, transactDurably, transactUnsynced } from './database.ts';
 
 it('the database syncs commits again after an unsynced one, whether that succeeded or failed', () => {
   const directory = mkdtempSync(`${tmpdir()}/hedgerow-`);
@@ -14,8 +14,10 @@ it('the database syncs commits again after an unsynced one, whether that succeed
   });
   const [normal, full] = [1, 2];
   const level = () => database.prepare('PRAGMA synchronous').get()?.['synchronous'];
-  expect(must(untilReboot(database, path, level))).toBe(normal);
-  expect(must(durably(database, path, level))).toBe(full);
-  expect(untilReboot(database, path, () => database.exec('DELETE FROM missing')).ok).toBe(false);
-  expect(must(durably(database, path, level))).toBe(full);
+  expect(must(transactUnsynced(database, path, level))).toBe(normal);
+  expect(must(transactDurably(database, path, level))).toBe(full);
+  expect(transactUnsynced(database, path, () => database.exec('DELETE FROM missing')).ok).toBe(
+    false,
+  );
+  expect(must(transactDurably(database, path, level))).toBe(full);
 });

@@ -1,8 +1,8 @@
 // Stores the replicated set as a log of updates. After a checkpoint, the log is rewritten with only the entries that
 // the checkpoint does not cover.
 import type { DatabaseSync } from 'node:sqlite';
-import { durably, guarded, type Stored } from './database.ts';
-import { intact, selectChecked } from './rowSums.ts';
+import { type StorageResult, transactDurably, tryStorage } from './database.ts';
+import { assertIntact, selectChecked } from './rowSums.ts';
 import type { Store } from './types.ts';
 
 /** Appends one update. */
@@ -10,12 +10,12 @@ export const insertUpdate = 'INSERT INTO updates (bytes, sum) VALUES (:bytes, ro
 
 /** The table of updates. */
 interface UpdateLog {
-  load(after?: number, limit?: number): Stored<readonly Uint8Array[]>;
+  load(after?: number, limit?: number): StorageResult<readonly Uint8Array[]>;
   numberOf(update: Uint8Array): number | undefined;
-  read(number: number): Stored<Uint8Array | undefined>;
+  read(number: number): StorageResult<Uint8Array | undefined>;
   /** Appends an update to the log. Call it inside a transaction. */
   append(update: Uint8Array): void;
-  compact(whole: readonly Uint8Array[]): Stored<void>;
+  compact(updates: readonly Uint8Array[]): StorageResult<void>;
 }
 
 /** Opens the table that stores the updates of the replicated set. */
@@ -29,7 +29,7 @@ export function updateLog(database: DatabaseSync, path: string): UpdateLog {
   return {
     append,
     load: (after = 0, limit = -1) =>
-      guarded(path, () =>
+      tryStorage(path, () =>
         database
           .prepare('SELECT id, bytes FROM updates WHERE id > ? ORDER BY id LIMIT ?')
           .all(after, limit)
@@ -41,11 +41,11 @@ export function updateLog(database: DatabaseSync, path: string): UpdateLog {
       ),
     numberOf: (update) => numbers.get(update),
     read: (number) =>
-      guarded(path, () => intact(select.get(number))?.['bytes'] as Uint8Array | undefined),
-    compact: (whole) =>
-      durably(database, path, () => {
+      tryStorage(path, () => assertIntact(select.get(number))?.['bytes'] as Uint8Array | undefined),
+    compact: (updates) =>
+      transactDurably(database, path, () => {
         database.exec('DELETE FROM updates');
-        for (const update of whole) append(update);
+        for (const update of updates) append(update);
         database.exec(markCompacted);
       }),
   };
@@ -61,12 +61,14 @@ export function checkpointRow(
 ): Pick<Store, 'loadCheckpoint' | 'persistCheckpoint'> {
   return {
     loadCheckpoint: () =>
-      guarded(path, () => {
-        const row = intact(database.prepare(selectChecked('bytes, compacted', 'checkpoint')).get());
+      tryStorage(path, () => {
+        const row = assertIntact(
+          database.prepare(selectChecked('bytes, compacted', 'checkpoint')).get(),
+        );
         return row && { bytes: row['bytes'] as Uint8Array, isCompacted: row['compacted'] === 1 };
       }),
     persistCheckpoint: (bytes, update) =>
-      durably(database, path, () => {
+      transactDurably(database, path, () => {
         database
           .prepare(
             'INSERT OR REPLACE INTO checkpoint (id, bytes, compacted, sum) VALUES (1, :bytes, 0, row_sum(:bytes, 0))',

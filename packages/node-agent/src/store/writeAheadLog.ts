@@ -1,12 +1,12 @@
 /** What the store knows of SQLite's write-ahead log as a file: sqlite.org/fileformat.html#wal_file_format. */
 import { ok } from '@hedgerow/core';
 import { type SyncedFile, syncFile } from '../support/disk.ts';
-import { type Stored, storageRefusal } from './database.ts';
+import { type StorageResult, storageRefusal } from './database.ts';
 
 /** The size of a page of the database. */
 export const pageBytes: number = 4096;
 /** The log starts again after this many pages. The rest of its space is for the transaction that passes this limit. */
-export const logPages: number = 200;
+export const maxLogPages: number = 200;
 
 const header = { bytes: 32, saltAt: 16 };
 const frame = { bytes: 24 + pageBytes, saltAt: 8 };
@@ -20,14 +20,14 @@ export function logPath(path: string): string {
   return `${path}-wal`;
 }
 
-/** True if the log has `logPages` pages. Each start of the log draws a salt, which its header and its frames carry. */
+/** True if the log has `maxLogPages` pages. Each start of the log draws a salt, which its header and its frames carry. */
 export function isLogLong(log: SyncedFile): boolean {
-  const lastFrameAt = header.bytes + (logPages - 1) * frame.bytes;
+  const lastFrameAt = header.bytes + (maxLogPages - 1) * frame.bytes;
   return log.read(lastFrameAt + frame.saltAt, saltBytes).equals(log.read(header.saltAt, saltBytes));
 }
 
 /** Syncs what a killed process has left in the log. The next one reads that, and may repeat a vote without a write. */
-export function syncLog(path: string): Stored<void> {
+export function syncLog(path: string): StorageResult<void> {
   try {
     syncFile(logPath(path));
     return ok(undefined);

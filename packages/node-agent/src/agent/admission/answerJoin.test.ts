@@ -18,7 +18,7 @@ function afterJoins(count: number): string {
   const store = {
     identity: { network, genesis: new Uint8Array() },
     tokens: () => ok([token]),
-    noteToken: () => ok(undefined),
+    recordToken: () => ok(undefined),
   };
   const founders = [{ member: sponsor.member }];
   const admissions = new Admissions({ nonce: '', founders, authorities: [] });

@@ -115,7 +115,7 @@ function recordTokenUse(
   const members = storedToken?.members ?? [];
   const { max } = uses ?? { max: maxJoinsPerToken };
   if (members.includes(member) || members.length < max) {
-    return state.store.noteToken({ id, invitation: signed }, member);
+    return state.store.recordToken({ id, invitation: signed }, member);
   }
   const memberList = members.length > maxNamedMembers ? 'as many' : members.join(', ');
   return refuse(

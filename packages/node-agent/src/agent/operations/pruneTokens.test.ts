@@ -19,7 +19,7 @@ it("pruning drops a token's records only if that cannot make the token usable ag
       id,
       invitation: invite(issuer, createKey().member, { ttlMs: dayMs, ...request }),
     };
-    for (const member of [undefined, ...members]) must(store.noteToken(token, member));
+    for (const member of [undefined, ...members]) must(store.recordToken(token, member));
   };
   note('counted', { uses: 1 }, 'retired');
   note('living', { uses: 2 }, 'here', 'retired');

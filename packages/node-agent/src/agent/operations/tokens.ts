@@ -180,7 +180,7 @@ export function makeToken(
     return refuse('entry', 'This is not a valid invitation. Nothing was changed.');
   const text = tokenText({ psk, dial, ...prepared });
   if (!text.ok) return text;
-  const noteResult = store.noteToken({ id: decoded.invitation.id, invitation: prepared.signed });
+  const noteResult = store.recordToken({ id: decoded.invitation.id, invitation: prepared.signed });
   return noteResult.ok ? text : noteResult;
 }
 

@@ -16,7 +16,7 @@ import { type AgentKey, signerOf, verify } from '../../identity/keys/index.ts';
 import {
   checkUnused,
   createState,
-  forgetPreparedKey,
+  deletePreparedKey,
   type NewStore,
   newStoreId,
   openState,
@@ -64,7 +64,7 @@ export function createMember(
   };
   const created = createState(stateDir, key, contents);
   if (!created.ok) return created;
-  forgetPreparedKey(stateDir);
+  deletePreparedKey(stateDir);
   return ok({ member, network });
 }
 

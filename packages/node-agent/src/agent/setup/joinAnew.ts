@@ -15,7 +15,13 @@ import { durableNetwork } from '@hedgerow/core/internal/durableClaims';
 import { machineNamespaces, namespaceState } from '../../host/leaks/index.ts';
 import { decodeToken } from '../../identity/token/index.ts';
 import { nodeFiles, readBootId } from '../../rundir/index.ts';
-import { checkUnused, damagedState, moveState, openState, setAside } from '../../store/index.ts';
+import {
+  archiveDamagedState,
+  checkUnused,
+  damagedState,
+  moveState,
+  openState,
+} from '../../store/index.ts';
 import { removeDurably } from '../../support/disk.ts';
 import { listed } from '../../support/text.ts';
 import { type MemberEnd, readMemberEnd } from '../runtime/memberEnd.ts';
@@ -107,7 +113,7 @@ export function formerStatePath(stateDir: string): string {
 /** Moves an ended or damaged member out of the state directory. Codes: those of `moveState`. */
 export function archiveMember(stateDir: string): Result<void> {
   const damaged = damagedState(stateDir);
-  if (damaged !== undefined) return setAside(stateDir, damaged);
+  if (damaged !== undefined) return archiveDamagedState(stateDir, damaged);
   const former = formerStatePath(stateDir);
   removeDurably(former, { recursive: true });
   return moveState(stateDir, former);

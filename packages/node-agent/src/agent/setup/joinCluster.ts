@@ -23,7 +23,7 @@ import {
 } from '../../identity/token/index.ts';
 import {
   checkUnused,
-  forgetPreparedKey,
+  deletePreparedKey,
   hasPreparedKey,
   keyForNewMember,
   prepareKey,
@@ -152,7 +152,7 @@ function buildJoinQuestion(
 function prepareCleanup(stateDir: string): () => void {
   const [dirExisted, hadKey] = [existsSync(stateDir), hasPreparedKey(stateDir)];
   return () => {
-    if (!hadKey) forgetPreparedKey(stateDir);
+    if (!hadKey) deletePreparedKey(stateDir);
     if (!dirExisted && existsSync(stateDir)) rmdirDurably(stateDir);
   };
 }

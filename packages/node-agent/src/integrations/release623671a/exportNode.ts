@@ -4,7 +4,7 @@
 import { ok, type Result } from '@hedgerow/core';
 import { formatPrefix, mergePrefixes } from '@hedgerow/core/address';
 import type { Founder } from '@hedgerow/core/membership';
-import { databasePath, durably, exportedSchema } from '../../store/index.ts';
+import { databasePath, exportedSchema, transactDurably } from '../../store/index.ts';
 import { checkFounding } from './divide.ts';
 import { type NodeExport, prefixesIn } from './nodeExport.ts';
 import { type NodeDirectories, withOldNode } from './oldNode.ts';
@@ -27,7 +27,7 @@ export function exportNode(dirs: NodeDirectories, isDryRun: boolean): Promise<Re
     if (!foundingCheck.ok) return foundingCheck;
     if (isDryRun) return ok({ exported, addresses });
     const markExported = (): void => database.exec(`PRAGMA user_version = ${exportedSchema}`);
-    const marked = durably(database, databasePath(dirs.stateDir), markExported);
+    const marked = transactDurably(database, databasePath(dirs.stateDir), markExported);
     const converted = marked.ok ? convertRunDirectory(runPaths, exported) : marked;
     return converted.ok ? ok({ exported, addresses }) : converted;
   });

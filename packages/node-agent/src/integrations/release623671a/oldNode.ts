@@ -14,8 +14,8 @@ import {
   exportedSchema,
   keyPath,
   openDatabase,
-  schemaOf,
-  schemaOf623671a,
+  readSchemaVersion,
+  v010Schema,
 } from '../../store/index.ts';
 import type { NodeExport } from './nodeExport.ts';
 import { readOldState } from './oldDatabase.ts';
@@ -68,12 +68,12 @@ export async function withOldNode<T>(
 
 function readNode({ stateDir, runDir }: NodeDirectories, database: DatabaseSync): Result<OldNode> {
   const path = databasePath(stateDir);
-  const schema = schemaOf(database, path);
+  const schema = readSchemaVersion(database, path);
   if (!schema.ok) return schema;
   const isExported = schema.value === exportedSchema;
-  if (!isExported && schema.value !== schemaOf623671a)
+  if (!isExported && schema.value !== v010Schema)
     return refuseNotOldRelease(
-      `The database ${path} has schema ${schema.value}, and 623671a wrote ${schemaOf623671a}`,
+      `The database ${path} has schema ${schema.value}, and 623671a wrote ${v010Schema}`,
     );
   const bootId = readBootId();
   const runPaths = runPlace(runDir, bootId);

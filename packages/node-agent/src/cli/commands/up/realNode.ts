@@ -10,7 +10,13 @@ import { removeClaims } from '../../../host/dns/claimsFile.ts';
 import { removeCopies } from '../../../host/dns/copiesFile.ts';
 import { clearKernel, OwnForwarding } from '../../../host/network/index.ts';
 import { readBootId } from '../../../rundir/index.ts';
-import { checkUnused, damagedState, moveState, openState, setAside } from '../../../store/index.ts';
+import {
+  archiveDamagedState,
+  checkUnused,
+  damagedState,
+  moveState,
+  openState,
+} from '../../../store/index.ts';
 import { mkdirDurably, removeDurably, renameDurably } from '../../../support/disk.ts';
 import { probeNetwork, tunnelNetwork } from '../../../support/holderNames.ts';
 import { answers } from '../../../support/sockets.ts';
@@ -140,7 +146,9 @@ function archive({ run, state }: Config, directory: string): Result<unknown> {
   const key = authorityKeyPath(state);
   if (existsSync(key)) renameDurably(key, authorityKeyPath(directory));
   const damaged = damagedState(state);
-  return damaged ? setAside(state, { ...damaged, folder: directory }) : moveState(state, directory);
+  return damaged
+    ? archiveDamagedState(state, { ...damaged, folder: directory })
+    : moveState(state, directory);
 }
 
 /**
