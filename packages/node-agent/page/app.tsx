@@ -3,7 +3,7 @@ import { type Prefix, prefixOf } from '@hedgerow/core/address';
 import { useEffect, useMemo, useState } from 'preact/hooks';
 import type { Snapshot } from '../src/api/map/snapshot.ts';
 import type { ClusterAddress } from '../src/contract/clusterView.ts';
-import { withLength } from '../src/support/addresses.ts';
+import { withPrefixLength } from '../src/support/addresses.ts';
 import type { Feed } from './feed/feed.ts';
 import { HostsView } from './hosts/hostsView.tsx';
 import { useListing } from './hosts/useListing.ts';
@@ -109,7 +109,7 @@ function useNavigation({ pools, durablePools }: Snapshot) {
     onView: (next: View) => show(next, pool),
     onPool: (next: string) => show(view, next),
     onAddress: (row: ClusterAddress) =>
-      show('addresses', row.pool, prefixOf(withLength(row.address))),
+      show('addresses', row.pool, prefixOf(withPrefixLength(row.address))),
     onGo({ member, place }: Found): void {
       if (member !== undefined) onChoose({ member });
       if (place !== undefined && names.includes(place.pool))

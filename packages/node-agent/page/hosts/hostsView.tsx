@@ -4,7 +4,7 @@ import { useEffect, useMemo, useRef } from 'preact/hooks';
 import type { Snapshot } from '../../src/api/map/snapshot.ts';
 import type { ClusterAddress } from '../../src/contract/clusterView.ts';
 import { missingMemberText } from '../../src/contract/clusterWords.ts';
-import { listed, plural } from '../../src/support/text.ts';
+import { formatList, plural } from '../../src/support/text.ts';
 import { Swatch } from '../panels/swatch.tsx';
 import type { Choice } from '../types.ts';
 import { nameOf } from '../words/names.ts';
@@ -88,7 +88,7 @@ function Card({
         <small>{stateText(host)}</small>
       </h3>
       <p>{[address, reportText(host, listing)].filter(Boolean).join(' · ')}</p>
-      {missed.length > 0 && <p class="fault">Cannot reach {listed(missed, 3)}</p>}
+      {missed.length > 0 && <p class="fault">Cannot reach {formatList(missed, 3)}</p>}
       <HolderList holders={holders} atFirst={atFirst} onAddress={onAddress} />
     </article>
   );

@@ -1,6 +1,6 @@
 /** The pinned blocks of the shown pool, in the words of `hedgerow status`. */
 import type { PinRow, Snapshot } from '../../src/api/map/snapshot.ts';
-import { listed, plural } from '../../src/support/text.ts';
+import { formatList, plural } from '../../src/support/text.ts';
 import { pinAdvice } from '../../src/wording/pins.ts';
 import { nameOf } from '../words/names.ts';
 
@@ -53,5 +53,5 @@ function Pin({ pin }: { readonly pin: PinRow }) {
 }
 
 function prefixesOf({ blocks }: PinRow): string {
-  return listed(blocks.map(({ prefix }) => prefix));
+  return formatList(blocks.map(({ prefix }) => prefix));
 }

@@ -1,7 +1,7 @@
 /** The search field, a WAI-ARIA combobox. The `/` key focuses it. */
 import { useRef, useState } from 'preact/hooks';
 import type { Snapshot } from '../../src/api/map/snapshot.ts';
-import { listed } from '../../src/support/text.ts';
+import { formatList } from '../../src/support/text.ts';
 import { useMatches } from '../feed/useMatches.ts';
 import { type Found, find } from '../words/find.ts';
 import { useKeys } from './useKeys.ts';
@@ -36,7 +36,7 @@ export function Search({ snapshot, onGo }: Props) {
   function note(): string {
     if (text.trim() === '') return '';
     if (searched !== text.trim()) return 'Searching all hosts…';
-    if (problems.length > 0) return `Incomplete: ${listed(problems)}.`;
+    if (problems.length > 0) return `Incomplete: ${formatList(problems)}.`;
     return found.length === 0 ? 'No matches.' : '';
   }
 

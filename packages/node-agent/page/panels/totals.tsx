@@ -2,7 +2,7 @@
 import { useEffect, useState } from 'preact/hooks';
 import type { PoolTotals } from '../../src/contract/clusterView.ts';
 import { missingMemberText, totalLabels } from '../../src/contract/clusterWords.ts';
-import { listed } from '../../src/support/text.ts';
+import { formatList } from '../../src/support/text.ts';
 import { useAnswer } from '../feed/ask.ts';
 
 const refreshMs = 10_000;
@@ -30,7 +30,7 @@ export function Totals({ pool, members }: { readonly pool: string; readonly memb
         ))}
       </ul>
       {totals.missing.length > 0 && (
-        <p>Unknown: {listed(totals.missing.map(missingMemberText))}.</p>
+        <p>Unknown: {formatList(totals.missing.map(missingMemberText))}.</p>
       )}
     </section>
   );

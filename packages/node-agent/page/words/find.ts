@@ -3,7 +3,7 @@ import { contains, type Prefix, parsePrefix, prefixOf } from '@hedgerow/core/add
 import type { MemberId } from '@hedgerow/core/crypto';
 import type { Snapshot } from '../../src/api/map/snapshot.ts';
 import type { ClusterAddress } from '../../src/contract/clusterView.ts';
-import { matchesName, withLength } from '../../src/support/addresses.ts';
+import { matchesName, withPrefixLength } from '../../src/support/addresses.ts';
 import { nameOrId } from '../../src/support/text.ts';
 
 /** A search result: a member or a prefix to navigate to. */
@@ -37,7 +37,7 @@ export function find(
 }
 
 function findPlace(query: string, { pools }: Searched): readonly Found[] {
-  const parsed = parsePrefix(withLength(query));
+  const parsed = parsePrefix(withPrefixLength(query));
   if (!parsed.ok) return [];
   const { family, value, length } = parsed.value;
   const pool = Object.entries(pools).find(([, { prefix }]) =>
@@ -64,7 +64,7 @@ function findHeld(query: string, held: readonly ClusterAddress[]): readonly Foun
   return held
     .filter((report) => matchesName(report, query))
     .map(({ address, pool, container, pod, network, node, durable }) => {
-      const prefix = prefixOf(withLength(address));
+      const prefix = prefixOf(withPrefixLength(address));
       return {
         title: pod ?? container,
         about: `${address}, ${durable ? 'durable name' : network}, ${nameOrId(node)}`,

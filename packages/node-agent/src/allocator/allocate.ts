@@ -39,8 +39,8 @@ import {
 } from '@hedgerow/core/internal/noSpace';
 import { chooseInZone, zoneAdvice } from '@hedgerow/core/internal/zones';
 import type { AddressWish, Allocation, AllocationRefusal, Wish } from '../contract/allocator.ts';
-import { labelOf } from '../support/holderNames.ts';
-import { answers } from '../support/sockets.ts';
+import { nameToLabel } from '../support/holderNames.ts';
+import { isSocketListening } from '../support/sockets.ts';
 import { checkChains, readPoolChains } from './chains.ts';
 import {
   type AllocatorContext,
@@ -114,7 +114,7 @@ export async function allocate(
   if (!chains.ok) return chains;
   const { attachment: name } = options;
   const isHashed = typeof name === 'string' && name !== attachment.value.containerId;
-  const { stickyName, previousName, pod = isHashed ? labelOf(name) : undefined } = options;
+  const { stickyName, previousName, pod = isHashed ? nameToLabel(name) : undefined } = options;
   const names = {
     ...(stickyName === undefined ? {} : { stickyName }),
     ...(previousName && { previousName }),
@@ -319,7 +319,7 @@ async function explainRefusal(
           `${what}: release addresses, or ${addAddressesAdvice({ pool, hasRanges })}`,
         );
       }
-      const isAgentListening = await answers(agentSocketPath(place.root));
+      const isAgentListening = await isSocketListening(agentSocketPath(place.root));
       const why = whyNoSpace(
         { ...host, isListening: () => isAgentListening },
         place,

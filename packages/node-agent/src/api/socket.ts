@@ -3,7 +3,7 @@ import { existsSync, lstatSync, unlinkSync } from 'node:fs';
 import type { Server } from 'node:net';
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { reportBug } from '../support/bugs.ts';
-import { answers } from '../support/sockets.ts';
+import { isSocketListening } from '../support/sockets.ts';
 
 /** Removes a stale socket. If a process still listens on it, refuses with `already-running` and the message `inUseMessage`. */
 export async function clearSocket(
@@ -17,7 +17,7 @@ export async function clearSocket(
       'socket',
       `${path} exists and is not a socket. Nothing was changed. Remove it, or use another path.`,
     );
-  if (await answers(path)) return refuse('already-running', inUseMessage);
+  if (await isSocketListening(path)) return refuse('already-running', inUseMessage);
   try {
     unlinkSync(path);
     return ok(true);

@@ -3,7 +3,7 @@ import { spawnSync } from 'node:child_process';
 import { existsSync, lstatSync, readdirSync, readFileSync, readlinkSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { ok, type Result, refuse } from '@hedgerow/core';
-import { namesIn } from '../support/files.ts';
+import { listDirectory } from '../support/files.ts';
 import { readInputText } from '../support/inputFile.ts';
 import { installFile } from './placeFile.ts';
 
@@ -265,7 +265,7 @@ export function networksNeeding(
   // Ignore --conf-dir for Podman's driver, `hedgerow`, because Podman keeps its networks outside the CNI directory.
   const customDir = program === 'hedgerow' ? undefined : confDir && resolve(confDir);
   const folder = customDir ?? programReferences[program].folder;
-  return namesIn(folder)
+  return listDirectory(folder)
     .map((file) => join(folder, file))
     .filter(
       (path) =>

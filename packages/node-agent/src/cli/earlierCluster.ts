@@ -12,7 +12,7 @@ import { machineNamespaces, namespaceState, scanAddresses } from '../host/leaks/
 import { decodeToken } from '../identity/token/index.ts';
 import { nodeFiles, readBootId } from '../rundir/index.ts';
 import { checkUnused } from '../store/index.ts';
-import { listed } from '../support/text.ts';
+import { formatList } from '../support/text.ts';
 import type { CommandContext } from './commands/types.ts';
 
 /** An address that a container or a pod has now. */
@@ -120,7 +120,7 @@ export function insidePools(
 /** The first few addresses with their holders, and the number of the others. */
 export function liveAddressesText(live: readonly LiveAddress[]): string {
   const named = live.map(({ address, holder }) => `${formatAddress(address)} (${holder})`);
-  return listed(named, maxListed);
+  return formatList(named, maxListed);
 }
 
 /**

@@ -1,7 +1,7 @@
 /** Presents a name of a `durable=only` pool in the form that lists use for containers. */
 import { durableNetwork } from '@hedgerow/core/internal/durableClaims';
-import { withLength } from '../support/addresses.ts';
-import { labelOf } from '../support/holderNames.ts';
+import { withPrefixLength } from '../support/addresses.ts';
+import { nameToLabel } from '../support/holderNames.ts';
 import type { AddressReport } from './addresses.ts';
 import type { DurableAllocation } from './durable.ts';
 
@@ -11,12 +11,12 @@ export function sharedHolder(name: string): Omit<AddressReport, 'address' | 'poo
     network: durableNetwork,
     container: '',
     interface: '',
-    pod: labelOf(name),
+    pod: nameToLabel(name),
     durable: true,
   };
 }
 
 /** Returns one row of `addr ls`. The pool has no blocks, so the row shows the address itself as its block. */
 export function sharedRow({ name = '', pool, address }: DurableAllocation): AddressReport {
-  return { address, pool, block: withLength(address), ...sharedHolder(name) };
+  return { address, pool, block: withPrefixLength(address), ...sharedHolder(name) };
 }

@@ -5,7 +5,7 @@ import { blockPath } from '@hedgerow/core/claims';
 import { maxAppendFileBytes } from '@hedgerow/core/internal/addNotes';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { silentLog } from '../contract/log.ts';
-import { atOnce } from '../support/turns.ts';
+import { runAllSteps } from '../support/turns.ts';
 import { auditSteps } from './allocationAudit.ts';
 import { AllocationLog } from './allocationLog.ts';
 import { nodeFiles } from './nodeFiles.ts';
@@ -20,11 +20,11 @@ function setUp() {
   const lines: object[] = [];
   const add = (fields: object): void => void lines.push(fields);
   const log = new AllocationLog(place, { ...silentLog, info: add, warn: add });
-  atOnce(log.open());
+  runAllSteps(log.open());
   expect(lines.splice(0)).toEqual([{ code: 'allocation-gap', cause: 'start' }]);
   function drain(...queued: readonly string[]): readonly object[] {
     for (const line of queued) nodeFiles.appendTimed?.(queue, line);
-    for (const steps of [log.drain(), log.drain()]) atOnce(steps);
+    for (const steps of [log.drain(), log.drain()]) runAllSteps(steps);
     return lines.splice(0);
   }
   return { place, queue, log, drain };
@@ -54,19 +54,19 @@ test.each([
 test('an audit of the allocation log infers a release only if the queue does not report it', () => {
   const { drain, place, log } = setUp();
   drain(allocation);
-  const report = atOnce(auditSteps(place, log, 0));
+  const report = runAllSteps(auditSteps(place, log, 0));
   drain(release);
-  atOnce(report);
+  runAllSteps(report);
   expect(drain(allocation)).toMatchObject([{ code: 'allocated' }]);
   log.releasedMs.clear();
-  atOnce(atOnce(auditSteps(place, log, 0)));
+  runAllSteps(runAllSteps(auditSteps(place, log, 0)));
   expect(drain()).toMatchObject([{ cause: 'unreported' }, { code: 'released', inferred: true }]);
 });
 
 test('an audit reports a gap in the allocation log for an address in cooldown without a logged release', () => {
   const { drain, place, log } = setUp();
   fs.mkdirSync(`${place.boot}/pools/p/resting/10.0.0.9`, { recursive: true });
-  atOnce(atOnce(auditSteps(place, log, 0)));
+  runAllSteps(runAllSteps(auditSteps(place, log, 0)));
   expect(drain()).toMatchObject([{ cause: 'unreported' }]);
 });
 
@@ -74,7 +74,7 @@ test('an audit of the allocation log rereads a block only after it has changed',
   const { drain, place, log } = setUp();
   const block = blockPath(place, 'p', 'blocks', prefixOf('10.0.0.0/26'));
   fs.mkdirSync(`${block}/10.0.0.9`, { recursive: true });
-  const audit = () => atOnce(atOnce(auditSteps(place, log, 0)));
+  const audit = () => runAllSteps(runAllSteps(auditSteps(place, log, 0)));
   drain(allocation);
   audit();
   const readdir = vi.spyOn(nodeFiles, 'readdir');

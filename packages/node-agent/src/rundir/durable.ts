@@ -45,7 +45,7 @@ import {
   readClaim,
 } from '@hedgerow/core/internal/durableClaims';
 import type { AddressReport } from '../contract/addresses.ts';
-import { checkHolderName, labelOf, nameOfLabel } from '../support/holderNames.ts';
+import { checkHolderName, labelToName, nameToLabel } from '../support/holderNames.ts';
 import { stepsPerTurn } from '../support/turns.ts';
 import type { NoteStore } from './blockNotes.ts';
 import type { BlockContext, BlockRef } from './blocks.ts';
@@ -286,7 +286,7 @@ export class DurableAddresses {
     const [former, label] = this.#possiblyLost.get(id) ?? [];
     this.#possiblyLost.delete(id);
     if (former && !isSame(former, binding)) this.#reportLost(former, label, 'is no longer stored');
-    else if (label) this.storeName([id], nameOfLabel(label));
+    else if (label) this.storeName([id], labelToName(label));
     if (binding && this.#vacated.has(binding))
       return dropClaims(this.#context, id, undefined, binding) === undefined;
     if (dropClaims(this.#context, id, binding, this.#toReconcile.get(id)) !== undefined)
@@ -396,7 +396,7 @@ export class DurableAddresses {
 
   #label(binding: DurableBinding): string | undefined {
     const name = this.#names.get(durableId(binding));
-    return name && labelOf(name);
+    return name && nameToLabel(name);
   }
 }
 

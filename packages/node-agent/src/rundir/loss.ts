@@ -29,7 +29,7 @@ import {
 } from '@hedgerow/core/claims';
 import type { LossReport, LostBlock } from '../contract/addresses.ts';
 import type { AddressScan, Namespaces } from '../host/leaks/index.ts';
-import { single } from '../support/addresses.ts';
+import { hostPrefix } from '../support/addresses.ts';
 import { type BlockContext, type BlockRef, detectLoss } from './blocks.ts';
 
 /** What `createLossHandler` needs. */
@@ -136,7 +136,7 @@ function addressesWithoutRecords({ files, place }: BlockContext): readonly LostB
   if (areRecordsComplete(files, place)) return [];
   const entries = [...listEntries(files, place)].filter((each) => hasNoRecord(files, place, each));
   return entries.map(({ pool, address }) => {
-    const prefix = formatPrefix(single(address));
+    const prefix = formatPrefix(hostPrefix(address));
     return { pool, prefix, lost: 'record' };
   });
 }

@@ -29,8 +29,8 @@ import { blockAreas, parseAddressName } from '@hedgerow/core/internal/scans';
 import type { AddressHolder, AddressReport, PodUse, ReleaseReport } from '../contract/addresses.ts';
 import { type DockerNames, endpointKey, readDockerNames } from '../host/dns/dockerFile.ts';
 import type { ClaimList, Namespaces } from '../host/leaks/index.ts';
-import { single } from '../support/addresses.ts';
-import { atOnce, eachInTurns, inTurns, type Steps } from '../support/turns.ts';
+import { hostPrefix } from '../support/addresses.ts';
+import { eachInTurns, runAllSteps, runInTurns, type Steps } from '../support/turns.ts';
 import type { DurableAddresses } from './durable.ts';
 import { type AddressInBlock, holderOf, releaseAllocation } from './holder.ts';
 
@@ -65,8 +65,8 @@ export function createRunAddresses(
   durable?: DurableAddresses,
 ): RunAddresses {
   return {
-    addresses: (filter) => atOnce(addressSteps(files, place, durable, filter)),
-    listAddresses: (filter) => inTurns(addressSteps(files, place, durable, filter)),
+    addresses: (filter) => runAllSteps(addressSteps(files, place, durable, filter)),
+    listAddresses: (filter) => runInTurns(addressSteps(files, place, durable, filter)),
     podUse: () => countPodAddresses(claims),
     claims,
     holder: (location) => holderOf(files, place, namespaces, location, durable),
@@ -113,7 +113,7 @@ function* addressSteps(
     const addresses = values.map((value) => ({ family: block.family, value })).sort(compareAddress);
     yield;
     for (const address of addresses) {
-      if (!filter(pool, single(address))) continue;
+      if (!filter(pool, hostPrefix(address))) continue;
       yield;
       const owner = holderAt(files, place, { pool, block, address })?.attachment;
       const row = stored?.get(address.value);

@@ -37,7 +37,7 @@ function filled(count: number) {
 test('no scan of the run directory runs more than one slice in a turn of the event loop', async () => {
   const { counted, run, start } = filled(600);
   for (const scan of [run.listAddresses, run.podUse, () => start().collect(false)]) {
-    const { operations, maxInOneTurn } = await counted.cost(scan);
+    const { operations, maxInOneTurn } = await counted.measure(scan);
     expect(operations).toBeGreaterThan(mostPerTurn);
     expect(maxInOneTurn).toBeLessThan(mostPerTurn);
   }
@@ -49,13 +49,16 @@ test('a listing has each address once and in order, while blocks close and reope
   const numbers = expected.map(({ address }) => prefixOf(`${address}/32`).value);
   expect(numbers).toEqual([...new Set(numbers)].sort((a, b) => Number(a - b)));
   expect(expected).toHaveLength(300);
-  await counted.cost(async () => expect(await run.listAddresses()).toEqual(expected), moveBlocks);
+  await counted.measure(
+    async () => expect(await run.listAddresses()).toEqual(expected),
+    moveBlocks,
+  );
 });
 
 test('a listing of one block reads no other', async () => {
   const { counted, run } = filled(300);
   const block = prefixOf('10.1.0.32/28');
-  const { operations } = await counted.cost(async () =>
+  const { operations } = await counted.measure(async () =>
     expect(run.addresses((_, prefix) => covers(block, prefix))).toHaveLength(16),
   );
   expect(operations).toBeLessThan(100);
@@ -70,7 +73,7 @@ test('a start restores the claims of an interrupted leak collection before it ch
     if (record !== undefined) setAside(machine.files, machine.place, claim, record);
   expect(run.addresses()).toEqual([]);
   machine.directories.clear();
-  await counted.cost(async () => {
+  await counted.measure(async () => {
     const { leaks } = await start().collect(true);
     expect(leaks.filter(({ address }) => address !== undefined)).toHaveLength(300);
   }, moveBlocks);
@@ -82,7 +85,7 @@ test('a cooldown that begins during a long sweep is not ended by it', async () =
   const upkeep = start(false);
   await upkeep.collect(true);
   let isDeleted = false;
-  const sweeping = counted.cost(
+  const sweeping = counted.measure(
     () => upkeep.runPeriodic(),
     () => {
       if (isDeleted) return;
@@ -105,7 +108,7 @@ test.each([
     const upkeep = start(false);
     await upkeep.collect(true);
     for (const sweeps of expected)
-      expect((await counted.cost(upkeep.runPeriodic)).operations > 0).toBe(sweeps);
+      expect((await counted.measure(upkeep.runPeriodic)).operations > 0).toBe(sweeps);
   },
 );
 
@@ -113,5 +116,5 @@ test('the first sweep of the run directory ends when the agent stops', async () 
   const { counted, start } = filled(300);
   const upkeep = start();
   upkeep.stop();
-  expect((await counted.cost(upkeep.runPeriodic)).operations).toBe(0);
+  expect((await counted.measure(upkeep.runPeriodic)).operations).toBe(0);
 });

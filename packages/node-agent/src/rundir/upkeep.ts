@@ -12,7 +12,7 @@ import {
   type Namespaces,
 } from '../host/leaks/index.ts';
 import { detach } from '../support/bugs.ts';
-import { inTurns, type Steps } from '../support/turns.ts';
+import { runInTurns, type Steps } from '../support/turns.ts';
 
 /** What `createUpkeep` needs. */
 export interface UpkeepContext {
@@ -78,7 +78,7 @@ export function createUpkeep(context: UpkeepContext): Upkeep {
   }
   // Leak collection waits for the repair. An interrupted sweep may have moved an address's entry aside, and the
   // collector would then conclude that the claim has no address.
-  const repaired = inTurns(repair());
+  const repaired = runInTurns(repair());
   return {
     claims,
     async runPeriodic() {
@@ -88,15 +88,15 @@ export function createUpkeep(context: UpkeepContext): Upkeep {
       await context.onScan?.();
       if (collectsLeaks && !isStopped) await leaks.release();
       minutesToSweep -= 1;
-      if (minutesToSweep <= 0) await inTurns(sweep());
+      if (minutesToSweep <= 0) await runInTurns(sweep());
       isRunning = false;
     },
-    sweep: () => detach(inTurns(sweep())),
+    sweep: () => detach(runInTurns(sweep())),
     async collect(dryRun) {
       await repaired;
       await context.onScan?.();
       const found = await leaks.check(dryRun);
-      return { dryRun, leaks: found, swept: dryRun ? nothingSwept : await inTurns(sweepAll()) };
+      return { dryRun, leaks: found, swept: dryRun ? nothingSwept : await runInTurns(sweepAll()) };
     },
     stop() {
       isStopped = true;

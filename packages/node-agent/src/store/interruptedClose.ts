@@ -4,7 +4,7 @@
  */
 import { existsSync } from 'node:fs';
 import { ok, type Result, refuse } from '@hedgerow/core';
-import { asidePath, renameDurably } from '../support/disk.ts';
+import { renameDurably, renamedPathOf } from '../support/disk.ts';
 import { fileErrorText } from '../support/fileErrorText.ts';
 import { lockDirectory } from './directoryLock.ts';
 import { databasePath } from './store.ts';
@@ -18,7 +18,7 @@ const closeGraceMs = 2_000;
 /** Gives the database its name back, unless another file has it. Codes: `state-io`, and those of `lockDirectory`. */
 export function finishInterruptedClose(directory: string): Result<void> {
   const path = databasePath(directory);
-  const renamedPath = asidePath(path);
+  const renamedPath = renamedPathOf(path);
   const isRenamed = (): boolean => !existsSync(path) && existsSync(renamedPath);
   if (!isRenamed()) return ok(undefined);
   const unlock = lockDirectory(directory, 'store');

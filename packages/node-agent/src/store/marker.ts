@@ -12,7 +12,7 @@ import { join } from 'node:path';
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { createDurably, removeDurably } from '../support/disk.ts';
 import { fileErrorText } from '../support/fileErrorText.ts';
-import { namesIn } from '../support/files.ts';
+import { listDirectory } from '../support/files.ts';
 import { databasePath } from './store.ts';
 import type { Store } from './types.ts';
 
@@ -54,7 +54,7 @@ function hasStableInodes(directory: string): boolean {
 
 /** The names of the marker files in a directory. */
 export function listMarkers(directory: string): readonly string[] {
-  return namesIn(directory).filter((name) => markerName.test(name));
+  return listDirectory(directory).filter((name) => markerName.test(name));
 }
 
 function identityOf(path: string): string {

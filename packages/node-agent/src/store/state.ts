@@ -5,8 +5,8 @@ import { join } from 'node:path';
 import { ok, type Result, refuse } from '@hedgerow/core';
 import type { MemberId } from '@hedgerow/core/crypto';
 import { type AgentKey, createKey, loadKey, writeKey } from '../identity/keys/index.ts';
-import { asidePath, removeDrafts, removeDurably, renameDurably } from '../support/disk.ts';
-import { namesIn } from '../support/files.ts';
+import { removeDrafts, removeDurably, renameDurably, renamedPathOf } from '../support/disk.ts';
+import { listDirectory } from '../support/files.ts';
 import { createStore } from './createStore.ts';
 import { replacementAdvice } from './database.ts';
 import { finishInterruptedClose } from './interruptedClose.ts';
@@ -40,7 +40,9 @@ export function draftKeyPath(directory: string, member: MemberId): string {
  */
 export function checkUnused(directory: string): Result<void> {
   const database = databasePath(directory);
-  const used = [keyPath(directory), database, asidePath(database)].find((path) => existsSync(path));
+  const used = [keyPath(directory), database, renamedPathOf(database)].find((path) =>
+    existsSync(path),
+  );
   if (used === undefined) return checkStatePath(directory);
   return refuse(
     'state-used',
@@ -98,7 +100,7 @@ const tempFilePattern = /^(key\.\w+\.new|hedgerow\.db\.[0-9a-f]{12}\.new(-journa
 function removeLeftovers(directory: string): void {
   removeDrafts(directory);
   try {
-    for (const name of namesIn(directory))
+    for (const name of listDirectory(directory))
       if (tempFilePattern.test(name)) removeDurably(join(directory, name));
   } catch {
     // The state is usable, and the next start tries again.

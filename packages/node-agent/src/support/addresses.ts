@@ -2,7 +2,7 @@
 import { type Address, bitsOf, type Prefix, parseAddress } from '@hedgerow/core/address';
 
 /** The prefix that contains only this address. */
-export function single({ family, value }: Address): Prefix {
+export function hostPrefix({ family, value }: Address): Prefix {
   return { family, value, length: bitsOf(family) };
 }
 
@@ -17,7 +17,7 @@ export function familyOf(text: string): 4 | 6 {
 }
 
 /** Writes a bare address as a prefix, and leaves a prefix as it is. */
-export function withLength(text: string): string {
+export function withPrefixLength(text: string): string {
   return text.includes('/') ? text : `${text}/${bitsOf(familyOf(text))}`;
 }
 

@@ -24,7 +24,7 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
-import { namesIn } from './files.ts';
+import { listDirectory } from './files.ts';
 
 type Contents = string | Uint8Array;
 
@@ -89,8 +89,8 @@ export function removeDurably(path: string, options: { readonly recursive?: true
 export function mkdirDurably(path: string, mode: number): void {
   const first = mkdirSync(resolve(path), { recursive: true, mode });
   if (first === undefined) return;
-  for (let made = resolve(path); made.startsWith(first); made = dirname(made))
-    syncDirectory(dirname(made));
+  for (let directory = resolve(path); directory.startsWith(first); directory = dirname(directory))
+    syncDirectory(dirname(directory));
 }
 
 /** Removes an empty directory. */
@@ -118,11 +118,11 @@ export function overwriteDurably(path: string, contents: Contents): void {
  * other program can take its disk space. Where that fails, the file stays removed.
  */
 export function keepDiskSpace(path: string, head: Uint8Array, mayRemove: () => void): void {
-  const draft = draftOf(path);
-  attempt(() => linkSync(path, draft));
+  const draft = newDraftPath(path);
+  ignoreErrors(() => linkSync(path, draft));
   try {
     mayRemove();
-    attempt(() => {
+    ignoreErrors(() => {
       // Write only to a file that has no other name, because another process may be using it otherwise.
       if (lstatSync(draft).nlink !== 1 || existsSync(path)) return;
       overwriteDurably(draft, head);
@@ -130,23 +130,23 @@ export function keepDiskSpace(path: string, head: Uint8Array, mayRemove: () => v
     });
   } finally {
     discard(draft);
-    attempt(() => syncDirectory(dirname(path)));
+    ignoreErrors(() => syncDirectory(dirname(path)));
   }
 }
 
 /** The name of a file during `whileRenamed`. */
-export function asidePath(path: string): string {
+export function renamedPathOf(path: string): string {
   return `${path}.aside`;
 }
 
-/** Calls `work` while the file is named `PATH.aside`, where a crash in that moment leaves it. */
+/** Calls `work` while the file is named `PATH.renamedPath`, where a crash in that moment leaves it. */
 export function whileRenamed(path: string, work: () => void): void {
-  const aside = asidePath(path);
-  renameSync(path, aside);
+  const renamedPath = renamedPathOf(path);
+  renameSync(path, renamedPath);
   try {
     work();
   } finally {
-    renameDurably(aside, path);
+    renameDurably(renamedPath, path);
   }
 }
 
@@ -188,34 +188,34 @@ export function openForSyncs(path: string): SyncedFile {
   };
 }
 
-const draftName = /^\.(.+)\.[0-9a-f]{12}$/s;
+const draftNamePattern = /^\.(.+)\.[0-9a-f]{12}$/s;
 
 /**
  * Removes the drafts in a directory, or only those of the file `name`. A crash leaves them, and they can hold a key.
  * A process that is still writing one of them starts its write again. Never throws.
  */
 export function removeDrafts(directory: string, name?: string): void {
-  const drafts = namesIn(directory).filter((each) => {
-    const target = draftName.exec(each)?.[1];
+  const drafts = listDirectory(directory).filter((each) => {
+    const target = draftNamePattern.exec(each)?.[1];
     return target !== undefined && (name === undefined || target === name);
   });
   for (const each of drafts) discard(join(directory, each));
-  if (drafts.length > 0) attempt(() => syncDirectory(directory));
+  if (drafts.length > 0) ignoreErrors(() => syncDirectory(directory));
 }
 
-function draftOf(path: string): string {
+function newDraftPath(path: string): string {
   // Use the global `crypto`, which Node loads on first use. An import would load it for every command.
-  const unique = Buffer.from(crypto.getRandomValues(new Uint8Array(6))).toString('hex');
-  return join(dirname(path), `.${basename(path)}.${unique}`);
+  const randomSuffix = Buffer.from(crypto.getRandomValues(new Uint8Array(6))).toString('hex');
+  return join(dirname(path), `.${basename(path)}.${randomSuffix}`);
 }
 
-/** Lets `place` use a hidden name beside `path`, then removes that name and syncs the directory. */
-function withDraft(path: string, place: (draft: string) => void): void {
+/** Lets `writeDraft` use a hidden name beside `path`, then removes that name and syncs the directory. */
+function withDraft(path: string, writeDraft: (draft: string) => void): void {
   removeDrafts(dirname(path), basename(path));
   for (;;) {
-    const draft = draftOf(path);
+    const draft = newDraftPath(path);
     try {
-      place(draft);
+      writeDraft(draft);
       break;
     } catch (error) {
       if (!isLostDraft(error, draft)) throw error;
@@ -235,10 +235,10 @@ function isLostDraft(error: unknown, draft: string): boolean {
 
 /** Nothing reads a draft, and an error here would hide the reason why a write failed. */
 function discard(draft: string): void {
-  attempt(() => rmSync(draft, { force: true }));
+  ignoreErrors(() => rmSync(draft, { force: true }));
 }
 
-function attempt(step: () => void): void {
+function ignoreErrors(step: () => void): void {
   try {
     step();
   } catch {

@@ -11,7 +11,7 @@ export function textOrEmpty(path: string): string {
 }
 
 /** The sorted names in a directory; none if it cannot be read. */
-export function namesIn(folder: string): readonly string[] {
+export function listDirectory(folder: string): readonly string[] {
   try {
     return readdirSync(folder).sort();
   } catch {

@@ -21,7 +21,7 @@ export function checkHolderName(name: string): Result<string, Refusal<'bad-name'
  * Returns the name as lists show it. The result is a JSON string if the name has control characters, begins with a
  * quote, or is a word that claims use internally.
  */
-export function labelOf(name: string): string {
+export function nameToLabel(name: string): string {
   if (!/\p{Cc}|^"|^(answered|undone)$/u.test(name)) return name;
   return JSON.stringify(name).replace(
     /\p{Cc}/gu,
@@ -29,7 +29,7 @@ export function labelOf(name: string): string {
   );
 }
 
-/** The inverse of `labelOf`. */
-export function nameOfLabel(label: string): string {
+/** The inverse of `nameToLabel`. */
+export function labelToName(label: string): string {
   return /^"([^"\\\p{Cc}]|\\["\\bfnrt]|\\u[\da-f]{4})*"$/u.test(label) ? JSON.parse(label) : label;
 }

@@ -84,8 +84,8 @@ export async function readStreamBytes(
 /** Decodes UTF-8 or UTF-16 and drops a byte order mark. */
 export function decodeInput(bytes: Buffer): string {
   const encoding = unicodeEncodingOf(bytes);
-  const ordered = encoding === 'utf-16be' ? Buffer.from(bytes).swap16() : bytes;
-  return ordered.toString(encoding === 'utf-8' ? 'utf8' : 'utf16le').replace(/^\uFEFF+/, '');
+  const littleEndian = encoding === 'utf-16be' ? Buffer.from(bytes).swap16() : bytes;
+  return littleEndian.toString(encoding === 'utf-8' ? 'utf8' : 'utf16le').replace(/^\uFEFF+/, '');
 }
 
 /**
@@ -96,8 +96,8 @@ export function unicodeEncodingOf(bytes: Uint8Array): 'utf-8' | 'utf-16le' | 'ut
   const [first, second] = bytes;
   if (bytes.length % 2 === 1) return 'utf-8';
   if ((first === 0xff && second === 0xfe) || (first !== 0 && second === 0)) return 'utf-16le';
-  const isBig = (first === 0xfe && second === 0xff) || (first === 0 && Boolean(second));
-  return isBig ? 'utf-16be' : 'utf-8';
+  const isBigEndian = (first === 0xfe && second === 0xff) || (first === 0 && Boolean(second));
+  return isBigEndian ? 'utf-16be' : 'utf-8';
 }
 
 function checkSize(size: number, kind: InputKind): void {

@@ -18,12 +18,12 @@ export function trimBytes(bytes: Buffer): Buffer {
  * `SyntaxError` unless the two `brackets` enclose all of `json`.
  */
 export function* jsonItems(json: Buffer, brackets: '[]' | '{}'): Generator<Buffer> {
-  const whole = trimBytes(json);
-  if (whole[0] !== brackets.charCodeAt(0))
+  const trimmed = trimBytes(json);
+  if (trimmed[0] !== brackets.charCodeAt(0))
     throw new SyntaxError(`it does not start with "${brackets[0]}"`);
-  if (whole.at(-1) !== brackets.charCodeAt(1))
+  if (trimmed.at(-1) !== brackets.charCodeAt(1))
     throw new SyntaxError(`it does not end with "${brackets[1]}"`);
-  const inner = trimBytes(whole.subarray(1, -1));
+  const inner = trimBytes(trimmed.subarray(1, -1));
   if (inner.length === 0) return;
   for (let start = 0; start <= inner.length; ) {
     const end = endOfItem(inner, start);

@@ -5,7 +5,7 @@
 import { Timings } from './timings.ts';
 
 /** A shorter interval would see shorter stalls, and cost an idle agent more CPU. */
-const sampleMs = 1000;
+const sampleIntervalMs = 1000;
 
 /** How late each sample of the last minute was. */
 export const loopDelays: Timings = new Timings(60);
@@ -16,7 +16,7 @@ let timer: NodeJS.Timeout | undefined;
 /** Samples the delay until every caller has called the function that it got. */
 export function sampleLoopDelay(): () => void {
   const user = {};
-  if (users.size === 0) planSample();
+  if (users.size === 0) scheduleSample();
   users.add(user);
   return () => {
     users.delete(user);
@@ -26,10 +26,10 @@ export function sampleLoopDelay(): () => void {
   };
 }
 
-function planSample(): void {
-  const dueMs = performance.now() + sampleMs;
+function scheduleSample(): void {
+  const dueMs = performance.now() + sampleIntervalMs;
   timer = setTimeout(() => {
-    planSample();
+    scheduleSample();
     loopDelays.record(Math.max(0, performance.now() - dueMs));
-  }, sampleMs).unref();
+  }, sampleIntervalMs).unref();
 }

@@ -8,9 +8,9 @@ interface Condition {
 }
 
 /** The dial failures of a host or an agent that is off. Others, such as a wrong key, have their own remedies. */
-const silentFaults: ReadonlySet<unknown> = new Set(['refused', 'unreachable', 'no-answer']);
+const noAnswerFaults: ReadonlySet<unknown> = new Set(['refused', 'unreachable', 'no-answer']);
 
-const consequences: ReadonlySet<string> = new Set([
+const outageConditions: ReadonlySet<string> = new Set([
   'start/no-quorum',
   'start/confirmation',
   'start/offline',
@@ -22,17 +22,17 @@ const consequences: ReadonlySet<string> = new Set([
 
 /** True for a connection that failed because no agent answered. */
 export function isUnanswered({ code, cause, args }: Condition): boolean {
-  return code === 'connection' && (cause === 'all-moved' || silentFaults.has(args?.['fault']));
+  return code === 'connection' && (cause === 'all-moved' || noAnswerFaults.has(args?.['fault']));
 }
 
 /** True for a connection that failed because another member, possibly this one, has the address now. */
-export function isDisplaced({ code, args }: Condition): boolean {
+export function isAddressReassigned({ code, args }: Condition): boolean {
   return code === 'connection' && ['wrong-identity', 'same-address'].includes(`${args?.['fault']}`);
 }
 
 /** True for a condition that ends when the other hosts answer again. */
-export function followsFromOutage({ code, cause }: Condition): boolean {
-  return consequences.has(`${code}/${cause}`);
+export function isCausedByOutage({ code, cause }: Condition): boolean {
+  return outageConditions.has(`${code}/${cause}`);
 }
 
 /** True for a shortage of addresses on a node that reaches no other member to ask. */

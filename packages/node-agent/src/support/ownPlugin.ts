@@ -6,7 +6,7 @@ import { fileURLToPath } from 'node:url';
 const moduleUrl: string | undefined = import.meta.url;
 
 /** The path of the plugin that came with this program. The candidates cover a build, a package and the source tree. */
-export const ownPlugin: string | undefined = [
+export const bundledPluginPath: string | undefined = [
   '../bin/hedgerow-ipam',
   '../cni/hedgerow-ipam',
   '../../../../dist/bin/hedgerow-ipam',

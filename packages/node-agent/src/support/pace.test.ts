@@ -5,7 +5,7 @@ it('Pace delays only a long burst, and a long pause does not allow a longer one'
   const pace = new TokenBucket(100);
   for (let nowMs of [0, 3_600_000]) {
     const delays = Array.from({ length: 9 }, () => {
-      const delayMs = pace.count(nowMs);
+      const delayMs = pace.recordRun(nowMs);
       nowMs += delayMs;
       return delayMs;
     });

@@ -2,7 +2,7 @@
 import { connect } from 'node:net';
 
 /** True if a process listens on the socket, even one that is too busy to accept. */
-export function answers(path: string): Promise<boolean> {
+export function isSocketListening(path: string): Promise<boolean> {
   return new Promise((resolve) => {
     const socket = connect(path);
     socket.once('connect', () => {

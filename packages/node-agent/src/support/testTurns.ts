@@ -25,17 +25,17 @@ export class CountedFiles {
     this.files = Object.fromEntries(counted) as Files;
   }
 
-  /** Runs a scan and counts its file operations. `between` runs once in each turn of the event loop meanwhile. */
-  async cost(scan: () => Promise<unknown>, between: () => void = () => {}): Promise<Cost> {
+  /** Runs a scan and counts its file operations. `betweenTurns` runs once in each turn of the event loop meanwhile. */
+  async measure(scan: () => Promise<unknown>, betweenTurns: () => void = () => {}): Promise<Cost> {
     this.#operations = 0;
     let [before, maxInOneTurn] = [0, 0];
-    const note = (): void => {
+    const recordTurn = (): void => {
       maxInOneTurn = Math.max(maxInOneTurn, this.#operations - before);
       before = this.#operations;
     };
     let next = setImmediate(function turn() {
-      note();
-      between();
+      recordTurn();
+      betweenTurns();
       next = setImmediate(turn);
     });
     try {
@@ -43,7 +43,7 @@ export class CountedFiles {
     } finally {
       clearImmediate(next);
     }
-    note();
+    recordTurn();
     return { operations: this.#operations, maxInOneTurn };
   }
 }

@@ -3,18 +3,18 @@ import type { MemberId } from '@hedgerow/core/crypto';
 
 /** Formats a count with its noun: `1 block`, `2 blocks`. */
 export function plural(count: number, noun: string): string {
-  const ending = /[sx]$/.test(noun) ? 'es' : 's';
-  return `${count} ${noun}${count === 1 ? '' : ending}`;
+  const suffix = /[sx]$/.test(noun) ? 'es' : 's';
+  return `${count} ${noun}${count === 1 ? '' : suffix}`;
 }
 
 /** Formats a number of addresses. Reports cap it at 2^53 - 1, beyond which JSON numbers are inexact. */
-export function amount(addresses: number): string {
+export function formatCount(addresses: number): string {
   return addresses < Number.MAX_SAFE_INTEGER ? `${addresses}` : '2^53 or more';
 }
 
-/** An `amount` with its noun: "1 address", "256 addresses". */
+/** An `formatCount` with its noun: "1 address", "256 addresses". */
 export function addressCount(addresses: number): string {
-  return addresses === 1 ? '1 address' : `${amount(addresses)} addresses`;
+  return addresses === 1 ? '1 address' : `${formatCount(addresses)} addresses`;
 }
 
 /**
@@ -47,29 +47,31 @@ export function shellQuote(word: string): string {
  * Matches control characters, and characters that change the direction of writing. A name from another machine could
  * use them to colour, move or overwrite text on the terminal.
  */
-const hidden = /[\p{Cc}\u2028-\u202e\u2066-\u2069]/gu;
+const controlChars = /[\p{Cc}\u2028-\u202e\u2066-\u2069]/gu;
 /** Matches the colour sequences of `paint` and `tint`, and single control characters other than newline and tab. */
 // biome-ignore lint/suspicious/noControlCharactersInRegex: colours begin with an escape character
-const hiddenButOurs = /\u001b\[(?:0|2|3[1-3]|30;48;5;\d{1,3})m|[^\P{Cc}\n\t]/gu;
-const instead = '\ufffd';
+const colourOrControl = /\u001b\[(?:0|2|3[1-3]|30;48;5;\d{1,3})m|[^\P{Cc}\n\t]/gu;
+const replacementChar = '\ufffd';
 
 /**
  * Copies a report, replacing control and bidirectional characters in its strings. Only for terminal output: JSON has
  * its own escapes.
  */
 export function printable<T>(report: T): T {
-  const cleaned = (value: unknown): unknown => {
-    if (typeof value === 'string') return value.replaceAll(hidden, instead);
-    if (Array.isArray(value)) return value.map(cleaned);
+  const sanitize = (value: unknown): unknown => {
+    if (typeof value === 'string') return value.replaceAll(controlChars, replacementChar);
+    if (Array.isArray(value)) return value.map(sanitize);
     if (typeof value !== 'object' || value === null) return value;
-    return Object.fromEntries(Object.entries(value).map(([key, each]) => [key, cleaned(each)]));
+    return Object.fromEntries(Object.entries(value).map(([key, each]) => [key, sanitize(each)]));
   };
-  return cleaned(report) as T;
+  return sanitize(report) as T;
 }
 
 /** Replaces control characters in formatted output. Keeps this program's colour sequences if `colour` is set. */
 export function printableText(text: string, colour: boolean): string {
-  return text.replaceAll(hiddenButOurs, (found) => (colour && found.length > 1 ? found : instead));
+  return text.replaceAll(colourOrControl, (found) =>
+    colour && found.length > 1 ? found : replacementChar,
+  );
 }
 
 /** Control and formatting characters such as U+202E, other characters without a glyph, and the mark of undecodable bytes. */
@@ -93,7 +95,7 @@ export function nameOrId({ name, member }: { name: string; member: MemberId }): 
 }
 
 /** Lists the first `maxItems` items and counts the rest: "a, b and 3 more". */
-export function listed(items: readonly string[], maxItems: number = 6): string {
-  const more = items.length - maxItems;
-  return `${items.slice(0, maxItems).join(', ')}${more > 0 ? ` and ${more} more` : ''}`;
+export function formatList(items: readonly string[], maxItems: number = 6): string {
+  const omittedCount = items.length - maxItems;
+  return `${items.slice(0, maxItems).join(', ')}${omittedCount > 0 ? ` and ${omittedCount} more` : ''}`;
 }

@@ -1,7 +1,7 @@
 /** Notices changes in a few levels of directories by inotify. While that is impossible, it reports a change every second. */
 import { type FSWatcher, readdirSync, watch } from 'node:fs';
 
-const fallbackMs = 1000;
+const pollIntervalMs = 1000;
 /**
  * The most directories to watch, because all programs of a user share one limit on inotify watches. For further
  * directories, only their creation and removal are noticed.
@@ -59,9 +59,9 @@ export class TreeWatch {
       return readdirSync(path, { withFileTypes: true })
         .filter((entry) => entry.isDirectory())
         .map(({ name }) => `${path}/${name}`)
-        .filter((below) => !this.#isLeaf(below));
+        .filter((childPath) => !this.#isLeaf(childPath));
     } catch {
-      this.#fallback ??= setTimeout(this.#onChange, fallbackMs).unref();
+      this.#fallback ??= setTimeout(this.#onChange, pollIntervalMs).unref();
       return [];
     }
   }

@@ -23,7 +23,7 @@ export function nextTurn(): Promise<void> {
 }
 
 /** Runs the steps in slices. The first slice runs during the call, so short work is done when it returns. */
-export function inTurns<T>(steps: Steps<T>): Promise<T> {
+export function runInTurns<T>(steps: Steps<T>): Promise<T> {
   return new Promise((resolve, reject) => {
     const slice = (): void => {
       for (let count = 0; count < stepsPerTurn; count += 1) {
@@ -41,7 +41,7 @@ export function inTurns<T>(steps: Steps<T>): Promise<T> {
 
 /** Calls `visit` for each item, one step each. */
 export function eachInTurns<T>(items: Iterable<T>, visit: (item: T) => void): Promise<void> {
-  return inTurns(forEachSteps(items, visit));
+  return runInTurns(forEachSteps(items, visit));
 }
 
 function* forEachSteps<T>(items: Iterable<T>, visit: (item: T) => void): Steps<void> {
@@ -67,7 +67,7 @@ export async function sortInTurns<T>(
 }
 
 /** Runs all steps without interruption. */
-export function atOnce<T>(steps: Steps<T>): T {
+export function runAllSteps<T>(steps: Steps<T>): T {
   for (let step = steps.next(); ; step = steps.next()) if (step.done) return step.value;
 }
 
@@ -79,27 +79,27 @@ const rowsPerStep = 16;
  * slices a long array, whether that is the value or one of its fields. Such arrays must not change meanwhile.
  */
 export function jsonInTurns(value: unknown): Promise<Buffer> {
-  return inTurns(serialize(value));
+  return runInTurns(serialize(value));
 }
 
 function* serialize(value: unknown): Steps<Buffer> {
   const chunks: Buffer[] = [];
   const add = (text: string): void => void chunks.push(Buffer.from(text));
-  if (isLong(value)) yield* addRows(value, add);
+  if (isLongArray(value)) yield* addRows(value, add);
   else if (typeof value === 'object' && value?.constructor === Object) {
     add('{');
     for (const [key, field] of Object.entries(value)) {
-      const text: string | undefined = isLong(field) ? '' : JSON.stringify(field);
+      const text: string | undefined = isLongArray(field) ? '' : JSON.stringify(field);
       if (text === undefined) continue;
       add(`${chunks.length === 1 ? '' : ','}${JSON.stringify(key)}:${text}`);
-      if (isLong(field)) yield* addRows(field, add);
+      if (isLongArray(field)) yield* addRows(field, add);
     }
     add('}');
   } else add(JSON.stringify(value) ?? '');
   return Buffer.concat(chunks);
 }
 
-function isLong(value: unknown): value is readonly unknown[] {
+function isLongArray(value: unknown): value is readonly unknown[] {
   return Array.isArray(value) && value.length > rowsPerStep;
 }
 
@@ -117,12 +117,12 @@ export function oncePerTurn(
   action: () => void,
   soon: Timers['soon'] = realTimers.soon,
 ): () => void {
-  let isDue = false;
+  let isScheduled = false;
   return () => {
-    if (isDue) return;
-    isDue = true;
+    if (isScheduled) return;
+    isScheduled = true;
     soon(() => {
-      isDue = false;
+      isScheduled = false;
       action();
     });
   };

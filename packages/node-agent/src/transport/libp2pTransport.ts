@@ -5,7 +5,7 @@ import type { Message } from '@hedgerow/core/cluster';
 import type { MemberId } from '@hedgerow/core/crypto';
 import { peerIdFromString } from '@libp2p/peer-id';
 import type { Libp2p } from 'libp2p';
-import { call, detach, reportBug } from '../support/bugs.ts';
+import { callGuarded, detach, reportBug } from '../support/bugs.ts';
 import { answerStreams } from './answerStreams.ts';
 import { dialWithEachKey, remoteAddresses } from './dial.ts';
 import { directVersions } from './directVersions.ts';
@@ -79,7 +79,7 @@ export class Libp2pTransport implements Transport {
       {
         opened: (peer) => {
           this.#redialer.connected(peer);
-          call(() => options.handlers.onConnected(peer, this.#sessions.roundTripMs(peer)));
+          callGuarded(() => options.handlers.onConnected(peer, this.#sessions.roundTripMs(peer)));
           // Let `hello` go first: a peer that does not know this node yet accepts no other message.
           setImmediate(() => {
             for (const message of this.#onDemand.begun(peer)) this.send(peer, message);
@@ -88,9 +88,9 @@ export class Libp2pTransport implements Transport {
         closed: (peer, isSilent) => {
           this.#traffic.ended(peer);
           this.#redialer.disconnected(peer);
-          call(() => options.handlers.onDisconnected(peer, isSilent));
+          callGuarded(() => options.handlers.onDisconnected(peer, isSilent));
         },
-        received: (from, message) => call(() => options.handlers.onMessage(from, message)),
+        received: (from, message) => callGuarded(() => options.handlers.onMessage(from, message)),
         whyNot: (peer) => options.handlers.whyNot(peer),
         turnedAway: (peer, message) => this.#redialer.refused(peer, message),
         offended: (peer, fault) => this.#cutOff(peer, fault),
@@ -320,7 +320,7 @@ export class Libp2pTransport implements Transport {
 
   #reportFault(where: string, { code, message }: Refusal<DialFault>): void {
     this.#log(levelOf(code), message, { where, code });
-    call(() => this.#options.handlers.onDialFault?.(code));
+    callGuarded(() => this.#options.handlers.onDialFault?.(code));
   }
 
   #cutOff(peer: MemberId, fault: string): void {

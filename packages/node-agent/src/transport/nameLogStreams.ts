@@ -6,7 +6,7 @@ import type { Stream } from '@libp2p/interface';
 import { peerIdFromString } from '@libp2p/peer-id';
 import { lpStream } from '@libp2p/utils';
 import type { Libp2p } from 'libp2p';
-import { call, detach } from '../support/bugs.ts';
+import { callGuarded, detach } from '../support/bugs.ts';
 import type { MembershipCheck } from './gate.ts';
 import { turnSharer } from './inbox.ts';
 import { createOutbox, type Outbox } from './outbox.ts';
@@ -91,7 +91,7 @@ export class NameLogStreams {
         const frame = (await frames.read()).subarray();
         if (!membership.admits(from)) break;
         traffic.received(frame.length, from);
-        call(() => receive(from, frame));
+        callGuarded(() => receive(from, frame));
         await shareTurn(frame.length);
       }
       stream.abort(new Error('the peer is not a member'));

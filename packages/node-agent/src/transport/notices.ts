@@ -3,7 +3,7 @@
 import type { MemberId } from '@hedgerow/core/crypto';
 import { lpStream } from '@libp2p/utils';
 import type { Libp2p } from 'libp2p';
-import { call } from '../support/bugs.ts';
+import { callGuarded } from '../support/bugs.ts';
 import { noticeRules } from './exchanges.ts';
 import type { MembershipCheck } from './gate.ts';
 
@@ -28,7 +28,7 @@ export async function takeNotices(
           await lpStream(stream, { maxDataLength: maxBytes }).read({ signal })
         ).subarray();
         await stream.close({ signal });
-        call(() => onNotice(from, notice));
+        callGuarded(() => onNotice(from, notice));
       } catch (error) {
         stream.abort(error as Error);
       }

@@ -5,8 +5,8 @@
 import type { RemovalStep } from '../contract/departures.ts';
 import type { MemberReport } from '../contract/members.ts';
 import type { RecoveryStatus, Status } from '../contract/status.ts';
-import { isDisplaced, isUnanswered } from '../support/outage.ts';
-import { listed, printable } from '../support/text.ts';
+import { isAddressReassigned, isUnanswered } from '../support/outage.ts';
+import { formatList, printable } from '../support/text.ts';
 import {
   commandOf,
   keyLostText,
@@ -60,7 +60,7 @@ export function outageSteps(
 
 /** The former member of a restored host is missing too, although its successor answers at its address. */
 function isMissing(entry: Status['waiting'][number]): boolean {
-  return isUnanswered(entry) || isDisplaced(entry);
+  return isUnanswered(entry) || isAddressReassigned(entry);
 }
 
 /** True if some hosts do not answer, and this host has no other fault. */
@@ -81,7 +81,7 @@ export function outageRoster(status: Status, all: readonly MemberReport[]): Rost
 }
 
 function hostsOf({ members, unreachable }: Roster): string {
-  return listed(unreachable.map(({ member }) => uniqueNameOrId(members, member)));
+  return formatList(unreachable.map(({ member }) => uniqueNameOrId(members, member)));
 }
 
 function startStep(roster: Roster): RecoveryStatus {
@@ -126,7 +126,7 @@ function removalStep(
   }
   const condition = isOne
     ? `Only if ${subject} is permanently off, remove it.`
-    : `Only if all of ${listed(first.names, maxAdvisedHosts)} are permanently off, remove them together.`;
+    : `Only if all of ${formatList(first.names, maxAdvisedHosts)} are permanently off, remove them together.`;
   const key = isKeyStored ? '' : keyFile;
   const withoutKey = isOne && !isKeyStored ? ` ${keyLostText(locate)}` : '';
   return {

@@ -1,6 +1,6 @@
 /** The text on the blocks that forgotten members pin, for `status`, `pool ls` and the live map. */
 import type { PinStatus } from '../contract/status.ts';
-import { listed, shortId } from '../support/text.ts';
+import { formatList, shortId } from '../support/text.ts';
 
 /** The most blocks to list for one member. */
 const maxListed = 4;
@@ -17,7 +17,7 @@ export function pinAdvice({
     ? `An earlier host named ${name} (${shortId(member)})`
     : `The host ${shortId(member)}`;
   return {
-    cause: `${who} was forgotten, and these addresses stay unused in case it boots again: ${listed(prefixes, maxListed)}`,
+    cause: `${who} was forgotten, and these addresses stay unused in case it boots again: ${formatList(prefixes, maxListed)}`,
     remedy: 'If its disk will never boot again, reuse them with:',
     risk: 'If it boots after that, two containers can get the same address.',
   };

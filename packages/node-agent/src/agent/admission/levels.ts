@@ -6,7 +6,7 @@ import { ok, type Result, refuse } from '@hedgerow/core';
 import type { Env, NodeState } from '@hedgerow/core/cluster';
 import type { MemberId } from '@hedgerow/core/crypto';
 import { checkpointLevel, encryptionLevel, nameValueLevel } from '@hedgerow/core/internal/levels';
-import { listed, shortId } from '../../support/text.ts';
+import { formatList, shortId } from '../../support/text.ts';
 
 /** What a running agent knows about the other members. */
 interface LevelContext {
@@ -64,7 +64,7 @@ export function checkLevel(context: LevelContext, level: number, change: string)
   if (old.length + unknown.length === 0) return ok(undefined);
   const formatNames = (list: readonly MemberId[]): string => {
     const names = list.map((member) => members.get(member)?.name || shortId(member)).sort();
-    return listed(names, maxNamedMembers);
+    return formatList(names, maxNamedMembers);
   };
   const sentences = [
     `${change} needs this version of Hedgerow on every host: an older agent would stop following the cluster.`,

@@ -13,7 +13,7 @@ import * as z from 'zod';
 import type { AddressDetail, AddressReport } from '../../contract/addresses.ts';
 import type { MissingMember } from '../../contract/clusterView.ts';
 import { matchesName } from '../../support/addresses.ts';
-import { inTurns, nextTurn } from '../../support/turns.ts';
+import { nextTurn, runInTurns } from '../../support/turns.ts';
 import type { Parts } from '../runtime/parts.ts';
 import { isUnconnectedByDesign, unreachableMembers } from '../status/peers.ts';
 import { showAddress } from './addressViews.ts';
@@ -163,7 +163,7 @@ export async function answerQuery(
 ): Promise<Uint8Array | undefined> {
   const question = decode(querySchema, bytes);
   if (question === undefined) return undefined;
-  if (question.type === 'totals') return encode(await inTurns(localTotals(parts)));
+  if (question.type === 'totals') return encode(await runInTurns(localTotals(parts)));
   if (question.type === 'list') {
     const page = await localPage(parts, question.name, question.after);
     if (question.name !== '' || question.after !== undefined) return encode(page);

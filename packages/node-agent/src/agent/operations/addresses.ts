@@ -19,7 +19,7 @@ import type { ForeignStatus } from '../../contract/status.ts';
 import { isExcluded } from '../../host/machine/poolAddresses.ts';
 import { noBootId } from '../../rundir/index.ts';
 import { detach } from '../../support/bugs.ts';
-import { inTurns } from '../../support/turns.ts';
+import { runInTurns } from '../../support/turns.ts';
 import { warnOfUnknown } from '../../support/unknownOptions.ts';
 import { addressLocation } from '../runtime/assemble.ts';
 import { effectiveHeldAddresses, type HeldAddress } from '../runtime/findings.ts';
@@ -51,7 +51,10 @@ export function addressMethods(
     addresses: () => runDirectory.addresses(),
     listAddresses: () => runDirectory.listAddresses(),
     podUse: () => runDirectory.podUse(),
-    poolCounts: async () => [...(await inTurns(poolCounts(parts))), ...(await sharedCounts(parts))],
+    poolCounts: async () => [
+      ...(await runInTurns(poolCounts(parts))),
+      ...(await sharedCounts(parts)),
+    ],
     async collectGarbage(options?: unknown) {
       const { dryRun = false } = must(
         parseFlags<{ dryRun?: boolean }>([options], { dryRun: flag }),

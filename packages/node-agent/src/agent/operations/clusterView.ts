@@ -10,7 +10,7 @@ import type {
   ClusterViewMethods,
   MissingMember,
 } from '../../contract/clusterView.ts';
-import { withLength } from '../../support/addresses.ts';
+import { withPrefixLength } from '../../support/addresses.ts';
 import { eachInTurns } from '../../support/turns.ts';
 import { containerPools, durablePools } from '../runtime/poolKinds.ts';
 import type { Tasks } from '../runtime/tasks.ts';
@@ -121,7 +121,7 @@ async function listPage(
     if (reply.next !== undefined) open.push([member, pages + 1, reply.next]);
     if (reply.unreachable) reachability.push({ member, unreachable: reply.unreachable });
     await eachInTurns(reply.rows, (row) => {
-      const owner = parts.env.replica.view.lookup(row.pool, withLength(row.address))?.owner;
+      const owner = parts.env.replica.view.lookup(row.pool, withPrefixLength(row.address))?.owner;
       addresses.push({ ...row, node, ...(owner !== member && { unowned: true }) });
     });
   }

@@ -6,7 +6,7 @@
  */
 import type { MemberId } from '@hedgerow/core/crypto';
 import type { Duplicate, DuplicateHolder, MissingMember } from '../../contract/clusterView.ts';
-import { withLength } from '../../support/addresses.ts';
+import { withPrefixLength } from '../../support/addresses.ts';
 import { probeNetwork, tunnelNetwork } from '../../support/holderNames.ts';
 import { nameOrId } from '../../support/text.ts';
 import { conflictsAmong, type Holder, maxDuplicates } from '../../wording/duplicates.ts';
@@ -77,7 +77,7 @@ async function listMember(
 
 /** The member that owns an address, according to this node's ownership view. */
 export function ownerOf({ env }: QueryParts, pool: string, address: string): MemberId | undefined {
-  return env.replica.view.lookup(pool, withLength(address))?.owner;
+  return env.replica.view.lookup(pool, withPrefixLength(address))?.owner;
 }
 
 /** Asks about each address that several members have listed, and returns the duplicates. */

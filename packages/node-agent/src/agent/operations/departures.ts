@@ -31,7 +31,7 @@ import type {
 } from '../../contract/departures.ts';
 import type { NamedMember } from '../../contract/members.ts';
 import { detach } from '../../support/bugs.ts';
-import { listed, plural, shortId } from '../../support/text.ts';
+import { formatList, plural, shortId } from '../../support/text.ts';
 import { rewordAlarm } from '../runtime/audience.ts';
 import type { ForgottenEvent, Parts } from '../runtime/parts.ts';
 import { durablePools } from '../runtime/poolKinds.ts';
@@ -154,7 +154,7 @@ export function forget(
   if (unknown.length > 0)
     return refuse(
       'refused',
-      `The cluster has running hosts that this host does not know yet (${listed(unknown.map(shortId))}), so a removal could split it. Nothing was changed. Repair the network to them. If they are destroyed, see docs/reference/membership.md#a-token-on-a-member.`,
+      `The cluster has running hosts that this host does not know yet (${formatList(unknown.map(shortId))}), so a removal could split it. Nothing was changed. Repair the network to them. If they are destroyed, see docs/reference/membership.md#a-token-on-a-member.`,
     );
   if (unsafe !== undefined) {
     const startResult = forceForget(parts, member, now, unsafe, releaseDurable);

@@ -29,7 +29,7 @@ import type {
   DurableRequest,
   DurableSelector,
 } from '../../contract/durable.ts';
-import { checkHolderName, labelOf } from '../../support/holderNames.ts';
+import { checkHolderName, nameToLabel } from '../../support/holderNames.ts';
 import { eachInTurns } from '../../support/turns.ts';
 import { checkLevel } from '../admission/levels.ts';
 import { addressLocation } from '../runtime/assemble.ts';
@@ -238,7 +238,7 @@ function parseSlots(
   const slots = [];
   for (const each of pools) {
     const pool = parts.pools.find((one) => one.name === each);
-    if (!pool) return refuse('unknown-pool', `There is no pool ${labelOf(each)}. ${available}`);
+    if (!pool) return refuse('unknown-pool', `There is no pool ${nameToLabel(each)}. ${available}`);
     const id = durableId({ key, pool: each });
     const other = parts.durable.names.get(id) ?? name;
     if (other !== name)

@@ -7,7 +7,7 @@ import type { Pool } from '@hedgerow/core/pool';
 import { allocate } from '../../allocator/allocate.ts';
 import { type AllocatorContext, nodeHost } from '../../allocator/ground.ts';
 import type { DurableRequest } from '../../contract/durable.ts';
-import { labelOf } from '../../support/holderNames.ts';
+import { nameToLabel } from '../../support/holderNames.ts';
 import { runLocation } from '../runtime/assemble.ts';
 import type { Parts } from '../runtime/parts.ts';
 import { type PoolSources, unavailableOnNode } from '../runtime/poolsHere.ts';
@@ -33,7 +33,7 @@ export async function claimAddress(
     isFreeOnly: fallbackPools?.[pool.name]?.[0] !== undefined,
   };
   const claim = () =>
-    allocate(context, { ...request, attachment: id, pod: labelOf(name), pools: [pool.name] });
+    allocate(context, { ...request, attachment: id, pod: nameToLabel(name), pools: [pool.name] });
   const requested = parseAddress(request.requested?.[0] ?? '');
   const allocated = await (adopt && requested.ok && isBlockWithheld(parts, pool, requested.value)
     ? parts.poolFiles.whileAdopting(requested.value, claim)

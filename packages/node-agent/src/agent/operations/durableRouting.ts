@@ -12,7 +12,7 @@ import type {
   DurableRequest,
   DurableUpdateMethods,
 } from '../../contract/durable.ts';
-import { checkHolderName, labelOf } from '../../support/holderNames.ts';
+import { checkHolderName, nameToLabel } from '../../support/holderNames.ts';
 import type { Parts } from '../runtime/parts.ts';
 import { allPools, durablePools } from '../runtime/poolKinds.ts';
 import { releaseAtRevision } from './conditionalRelease.ts';
@@ -174,7 +174,7 @@ export function findPools(parts: Dependencies, names: readonly string[]): Result
     if (pool === undefined)
       return refuse(
         'unknown-pool',
-        `There is no pool ${labelOf(name)}. Available pools: ${all.map((each) => each.name).join(', ')}.`,
+        `There is no pool ${nameToLabel(name)}. Available pools: ${all.map((each) => each.name).join(', ')}.`,
       );
     pools.push(pool);
   }

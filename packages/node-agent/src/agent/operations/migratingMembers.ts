@@ -15,7 +15,7 @@ import { encode } from 'cborg';
 import * as z from 'zod';
 import type { MigrationStep } from '../../contract/migrations.ts';
 import { scanAddresses } from '../../host/leaks/index.ts';
-import { listed } from '../../support/text.ts';
+import { formatList } from '../../support/text.ts';
 import { outdatedMembers } from '../admission/levels.ts';
 import type { Parts } from '../runtime/parts.ts';
 import { decodeAnswer } from '../status/about.ts';
@@ -204,6 +204,6 @@ export async function checkMigrationEnd(
   if (uninspectedMembers.length === 0 || ignoreBlind) return ok(undefined);
   return refuse(
     'blind',
-    `Cannot check for containers of the old allocator of pool ${pool} on ${listed(uninspectedMembers, maxNamedMembers)}. Their addresses could be allocated twice. Run "hedgerow doctor" there, and repeat this command. If you have checked those hosts yourself, add \`ignoreBlind\`. The migration stays open.`,
+    `Cannot check for containers of the old allocator of pool ${pool} on ${formatList(uninspectedMembers, maxNamedMembers)}. Their addresses could be allocated twice. Run "hedgerow doctor" there, and repeat this command. If you have checked those hosts yourself, add \`ignoreBlind\`. The migration stays open.`,
   );
 }

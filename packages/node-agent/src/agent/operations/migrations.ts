@@ -32,7 +32,7 @@ import type {
   MigrationReport,
   MigrationStep,
 } from '../../contract/migrations.ts';
-import { single } from '../../support/addresses.ts';
+import { hostPrefix } from '../../support/addresses.ts';
 import { warnOfUnknown } from '../../support/unknownOptions.ts';
 import type { Parts } from '../runtime/parts.ts';
 import { allPools } from '../runtime/poolKinds.ts';
@@ -302,7 +302,7 @@ function readAddresses(
     const address = parseAddress(text);
     if (!address.ok) return refuse('bad-option', `held: ${address.error.message}`);
     if (pool !== undefined && !contains(pool, address.value)) return refuseOutsidePool(text, pool);
-    addresses.push(single(address.value));
+    addresses.push(hostPrefix(address.value));
   }
   return ok(addresses);
 }

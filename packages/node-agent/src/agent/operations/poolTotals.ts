@@ -6,7 +6,7 @@ import type { MemberId } from '@hedgerow/core/crypto';
 import { countAllocatable } from '@hedgerow/core/internal/pool';
 import type { Pool } from '@hedgerow/core/pool';
 import type { MissingMember, PoolTotals } from '../../contract/clusterView.ts';
-import { inTurns, type Steps } from '../../support/turns.ts';
+import { runInTurns, type Steps } from '../../support/turns.ts';
 import type { Parts } from '../runtime/parts.ts';
 import { allPools } from '../runtime/poolKinds.ts';
 import { namedMember } from '../status/peers.ts';
@@ -51,7 +51,7 @@ export function createTotals(parts: Parts): () => Promise<readonly PoolTotals[]>
     const replies = new Map(replyCache);
     return Promise.all(
       allPools(parts).map((pool) =>
-        pool.durable ? sharedTotals(parts, pool) : inTurns(sumPoolTotals(parts, pool, replies)),
+        pool.durable ? sharedTotals(parts, pool) : runInTurns(sumPoolTotals(parts, pool, replies)),
       ),
     );
   };

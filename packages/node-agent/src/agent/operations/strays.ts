@@ -12,7 +12,7 @@ import {
   subtractPrefixes,
 } from '@hedgerow/core/internal/fence';
 import { scanAddresses } from '../../host/leaks/index.ts';
-import { single } from '../../support/addresses.ts';
+import { hostPrefix } from '../../support/addresses.ts';
 import { addressLocation } from '../runtime/assemble.ts';
 import type { Parts } from '../runtime/parts.ts';
 
@@ -115,7 +115,7 @@ async function findOrphans(
     const hasAddress = (prefix: Prefix): boolean => contains(prefix, address);
     if (text === pool.gateway || !range.some(hasAddress) || known.some(hasAddress)) return [];
     if (parts.runDirectory.isAllocated(addressLocation(pool, address))) return [];
-    return [single(address)];
+    return [hostPrefix(address)];
   });
 }
 

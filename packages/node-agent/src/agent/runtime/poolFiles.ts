@@ -14,7 +14,7 @@ import { type FencedPool, fitIntoFile, withFence } from '@hedgerow/core/internal
 import { poolInZone } from '@hedgerow/core/internal/zones';
 import type { Pool } from '@hedgerow/core/pool';
 import { isAllocatable } from '../../host/machine/poolAddresses.ts';
-import { single } from '../../support/addresses.ts';
+import { hostPrefix } from '../../support/addresses.ts';
 import type { Parts, PoolFiles } from './parts.ts';
 import { type PoolSources, unavailableOnNode, withExclusions } from './poolsHere.ts';
 import { prefixesWithCause, type UnavailablePrefix } from './unavailable.ts';
@@ -66,7 +66,7 @@ export function createPoolFiles(
     isComplete: () => isComplete,
     isFencePublished: () => isFencePublished,
     whileAdopting(address, claim) {
-      const prefix = single(address);
+      const prefix = hostPrefix(address);
       adoptingPrefixes.add(prefix);
       write();
       return claim().finally(() => {

@@ -5,7 +5,7 @@ import { allocate } from '../../allocator/allocate.ts';
 import { nodeHost } from '../../allocator/ground.ts';
 import { claimedNames, nodeFiles, PreviousAddresses } from '../../rundir/index.ts';
 import * as run from '../../rundir/testRun.ts';
-import { atOnce } from '../../support/turns.ts';
+import { runAllSteps } from '../../support/turns.ts';
 import { tunnelAddresses } from './tunnelAddresses.ts';
 
 it.each([
@@ -49,7 +49,8 @@ function boot(bootId: string) {
     pools: [run.pool],
     shell: { state: { booted: true, register } },
   } as unknown as Parameters<typeof tunnelAddresses>[0];
-  const store = (): void => atOnce(record.update(run.pool, atOnce(claimedNames(nodeFiles, place))));
+  const store = (): void =>
+    runAllSteps(record.update(run.pool, runAllSteps(claimedNames(nodeFiles, place))));
   return { directory, record, node, store };
 }
 

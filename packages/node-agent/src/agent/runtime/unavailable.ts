@@ -17,7 +17,7 @@ import { clipToPool, type Fence, stageOf } from '@hedgerow/core/internal/fence';
 import { prefixesOf, spanOf, withoutSpans } from '@hedgerow/core/internal/pool';
 import { servesZone } from '@hedgerow/core/internal/zones';
 import type { Pool } from '@hedgerow/core/pool';
-import { single } from '../../support/addresses.ts';
+import { hostPrefix } from '../../support/addresses.ts';
 
 /** The category under which totals count each cause. Only `static` addresses can still be allocated, on request. */
 const categories = {
@@ -83,7 +83,7 @@ export function unavailablePrefixes(pool: Pool, facts: PoolFacts): readonly Unav
     .filter(({ address }) => !awaitsImport(fence, self, address))
     .map(
       ({ address, where }): UnavailablePrefix => ({
-        prefix: single(address),
+        prefix: hostPrefix(address),
         cause: 'held',
         where,
       }),
@@ -92,7 +92,7 @@ export function unavailablePrefixes(pool: Pool, facts: PoolFacts): readonly Unav
     .filter(({ address }) => !isInMigration(fence, address))
     .map(
       ({ address, mac, device }): UnavailablePrefix => ({
-        prefix: single(address),
+        prefix: hostPrefix(address),
         cause: 'foreign',
         mac,
         device,
@@ -103,7 +103,7 @@ export function unavailablePrefixes(pool: Pool, facts: PoolFacts): readonly Unav
     ...withCause('outside-range', unlisted.flatMap(prefixesOf)),
     ...held,
     ...foreign,
-    ...withCause('host-or-router', facts.hostAndRouters.map(single)),
+    ...withCause('host-or-router', facts.hostAndRouters.map(hostPrefix)),
     ...withCause('member-host', facts.memberHosts),
     ...withCause('fenced', clipToPool(poolPrefix, fence?.fenced ?? [])),
     ...withCause('closed', mergedPrefixes(holdings.filter(({ isClosed }) => isClosed))),
@@ -134,7 +134,7 @@ export function causesAt(
   const reason = reservedReason(selectionPool, blockOf(selectionPool, address), address);
   if (reason === undefined || reason === 'pool-excluded' || reason === 'outside-range')
     return listed;
-  return [{ prefix: single(address), cause: 'subnet', role: reason }, ...listed];
+  return [{ prefix: hostPrefix(address), cause: 'subnet', role: reason }, ...listed];
 }
 
 /** Returns the category under which a pool's address totals count an unavailable prefix. */

@@ -23,7 +23,7 @@ import {
   openState,
 } from '../../store/index.ts';
 import { removeDurably } from '../../support/disk.ts';
-import { listed } from '../../support/text.ts';
+import { formatList } from '../../support/text.ts';
 import { type MemberEnd, readMemberEnd } from '../runtime/memberEnd.ts';
 import { type Born, readExistingMember } from './born.ts';
 import { type JoinOptions, joinCluster } from './joinCluster.ts';
@@ -141,7 +141,7 @@ function inUseText(end: EndReason, liveContainers: readonly string[]): string {
     end === 'damaged'
       ? "This host's database is damaged, and its containers still use addresses that a new member would not own"
       : `This host ${what}, and its containers still use addresses that other hosts now own`;
-  return `${why}: ${listed(liveContainers, maxNamedContainers)}. Stop them, then repeat this command. Nothing was changed.`;
+  return `${why}: ${formatList(liveContainers, maxNamedContainers)}. Stop them, then repeat this command. Nothing was changed.`;
 }
 
 /** Where the run directory is. */

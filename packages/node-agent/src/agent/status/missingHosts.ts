@@ -2,8 +2,8 @@
 import type { MemberId } from '@hedgerow/core/crypto';
 import { shellSafeName } from '@hedgerow/core/internal/diagnostics';
 import type { Status } from '../../contract/status.ts';
-import { followsFromOutage, hostText, isUnanswered, lacksDonors } from '../../support/outage.ts';
-import { listed, printable } from '../../support/text.ts';
+import { hostText, isCausedByOutage, isUnanswered, lacksDonors } from '../../support/outage.ts';
+import { formatList, printable } from '../../support/text.ts';
 import { commandLineName } from './recovery.ts';
 
 /** The most hosts to name. `agent.json` limits the length of a reason. */
@@ -11,7 +11,7 @@ const maxNamedHosts = 3;
 
 /** True for a waiting entry that ends when the missing hosts answer. */
 export function waitsForHosts(state: Status['state'], entry: Status['waiting'][number]): boolean {
-  return followsFromOutage(entry) || (state === 'isolated' && lacksDonors(entry));
+  return isCausedByOutage(entry) || (state === 'isolated' && lacksDonors(entry));
 }
 
 /**
@@ -34,7 +34,7 @@ export function missingHostsText(
     const { name, dial } = members.get(member) ?? {};
     return printable(hostText(shellSafeName(name, member), dial));
   });
-  const cause = `this host cannot reach ${listed(hosts, maxNamedHosts)}`;
+  const cause = `this host cannot reach ${formatList(hosts, maxNamedHosts)}`;
   const hostLabel = missing.length > 1 ? 'them' : commandLineName(members, first);
   return `${cause}. Start ${hostLabel}. ${adviseRemoval(missing)}`;
 }

@@ -5,7 +5,7 @@ import { encode } from 'cborg';
 import * as z from 'zod';
 import type { NodeRoutes } from '../../contract/status.ts';
 import { routeModeOf } from '../../host/network/index.ts';
-import { single, validAddresses } from '../../support/addresses.ts';
+import { hostPrefix, validAddresses } from '../../support/addresses.ts';
 import { probeNetwork } from '../../support/holderNames.ts';
 import { addressLocation } from '../runtime/assemble.ts';
 import type { Parts } from '../runtime/parts.ts';
@@ -77,7 +77,9 @@ export function filterOwnedAddresses(
 ): readonly string[] {
   const { view } = env.replica;
   const owned = validAddresses(addresses).filter((address) =>
-    view.pools.some((pool) => view.lookup(pool, formatPrefix(single(address)))?.owner === member),
+    view.pools.some(
+      (pool) => view.lookup(pool, formatPrefix(hostPrefix(address)))?.owner === member,
+    ),
   );
   return owned.map(formatAddress);
 }

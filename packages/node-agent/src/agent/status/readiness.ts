@@ -6,7 +6,7 @@ import { isCutOff, pinnedBlocksOf } from '@hedgerow/core/internal/offline';
 import { isIsolated } from '@hedgerow/core/internal/recovery';
 import type { Status } from '../../contract/status.ts';
 import type { Readiness } from '../../rundir/index.ts';
-import { followsFromOutage, isUnanswered } from '../../support/outage.ts';
+import { isCausedByOutage, isUnanswered } from '../../support/outage.ts';
 import type { Parts } from '../runtime/parts.ts';
 import { missingHostsText, waitsForHosts } from './missingHosts.ts';
 import { removalAdvice } from './recovery.ts';
@@ -66,7 +66,7 @@ function reasonsOf({ state, waiting }: Status, outage: string | undefined): read
   const entries = waiting.filter(({ code }) => code !== 'space');
   const phase = isAllocatingState(state) ? [] : [state];
   if (outage === undefined) return [...phase, ...entries.map(({ message }) => message)];
-  const others = entries.filter((each) => !isUnanswered(each) && !followsFromOutage(each));
+  const others = entries.filter((each) => !isUnanswered(each) && !isCausedByOutage(each));
   return [...(state === 'joining' ? [] : phase), outage, ...others.map(({ message }) => message)];
 }
 

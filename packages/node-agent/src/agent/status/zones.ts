@@ -3,7 +3,7 @@ import { type Condition, warning } from '@hedgerow/core/internal/diagnostics';
 import { outsideZoneText, servesZone } from '@hedgerow/core/internal/zones';
 import type { Pool } from '@hedgerow/core/pool';
 import type { PoolReport } from '../../contract/pools.ts';
-import { listed, nameOrId } from '../../support/text.ts';
+import { formatList, nameOrId } from '../../support/text.ts';
 import type { Parts } from '../runtime/parts.ts';
 
 /** A warning names at most this many members. */
@@ -47,6 +47,6 @@ export function zoneChangeWarnings(
     .map(nameOrId);
   if (names.length === 0) return [];
   return [
-    `warning: the pool no longer serves ${listed(names.sort(), maxNamedMembers)}. Running containers there keep their addresses.`,
+    `warning: the pool no longer serves ${formatList(names.sort(), maxNamedMembers)}. Running containers there keep their addresses.`,
   ];
 }

@@ -1,7 +1,7 @@
 /** Logs each allocation and release on this node within about two seconds. */
 import { AllocationLog, auditSteps, noBootId } from '../../rundir/index.ts';
 import { detach } from '../../support/bugs.ts';
-import { atOnce, inTurns, type Steps } from '../../support/turns.ts';
+import { runAllSteps, runInTurns, type Steps } from '../../support/turns.ts';
 import { runLocation } from '../runtime/assemble.ts';
 import type { Parts } from '../runtime/parts.ts';
 import type { Task } from '../runtime/tasks.ts';
@@ -43,7 +43,7 @@ export function logAllocations(parts: Parts): Task {
   }
   const run = skipIfRunning(() => {
     running = catchErrors(tick());
-    return inTurns(running);
+    return runInTurns(running);
   });
   const timer = intervalTask(1000, run);
   return {
@@ -55,7 +55,7 @@ export function logAllocations(parts: Parts): Task {
       timer.stop();
       // Log all queued changes before stopping, because a reboot would discard the queue.
       for (const steps of [running, log.drain(), log.drain()])
-        if (steps) atOnce(catchErrors(steps));
+        if (steps) runAllSteps(catchErrors(steps));
     },
   };
 }

@@ -11,7 +11,7 @@ import {
   type PreviousContext,
 } from '../../rundir/index.ts';
 import { detach } from '../../support/bugs.ts';
-import { atOnce, inTurns, type Steps } from '../../support/turns.ts';
+import { runAllSteps, runInTurns, type Steps } from '../../support/turns.ts';
 import { runLocation } from '../runtime/assemble.ts';
 import type { Parts } from '../runtime/parts.ts';
 import type { Task } from '../runtime/tasks.ts';
@@ -59,7 +59,7 @@ export function keepPreviousAddresses(parts: Parts): Task {
     skipIfRunning(async () => {
       if (pauseSeconds-- > 0) return;
       running = update();
-      await inTurns(running);
+      await runInTurns(running);
     }),
   );
   return {
@@ -72,7 +72,7 @@ export function keepPreviousAddresses(parts: Parts): Task {
       stopController.abort();
       running?.return();
       updatedMs = Number.NEGATIVE_INFINITY;
-      atOnce(update());
+      runAllSteps(update());
     },
   };
 }

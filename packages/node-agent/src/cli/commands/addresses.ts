@@ -20,7 +20,7 @@ import type {
 import { missingMemberText, staleText } from '../../contract/clusterWords.ts';
 import type { DurableList } from '../../contract/durable.ts';
 import { sharedRow } from '../../contract/sharedRows.ts';
-import { matchesName, withLength } from '../../support/addresses.ts';
+import { matchesName, withPrefixLength } from '../../support/addresses.ts';
 import { nameOrId, plural, printable, shortId, timeText } from '../../support/text.ts';
 import { alreadyPrinted, printResult } from '../answer.ts';
 import { printAnswer } from '../ask.ts';
@@ -97,7 +97,7 @@ async function listCluster(run: string, name?: string): Promise<Result<AddressPa
   } while (pages.at(-1)?.next !== undefined);
   const addresses = pages
     .flatMap((page) => page.addresses)
-    .map((row) => ({ row, key: prefixOf(withLength(row.address)) }))
+    .map((row) => ({ row, key: prefixOf(withPrefixLength(row.address)) }))
     .sort((a, b) => compareAddress(a.key, b.key))
     .map(({ row }) => row);
   const missing = pages.flatMap((page) => page.missing);

@@ -7,7 +7,7 @@ import { nodeHost } from '../../allocator/ground.ts';
 import { callAgent } from '../../api/index.ts';
 import type { DurableAllocation } from '../../contract/durable.ts';
 import { blockAvailability } from '../../integrations/restart/retry.ts';
-import { answers } from '../../support/sockets.ts';
+import { isSocketListening } from '../../support/sockets.ts';
 import { printAnswer } from '../ask.ts';
 import { collect } from '../options.ts';
 import type { CommandSpec } from './types.ts';
@@ -25,7 +25,8 @@ const notUtf8Refusal = refuse(
 async function waitForAgentStart(runDir: string): Promise<void> {
   const deadlineMs = performance.now() + startWaitMs;
   while (performance.now() < deadlineMs && wasJustStarted(nodeHost, runDir)) {
-    if (blockAvailability(runDir) !== 'none' && (await answers(agentSocketPath(runDir)))) return;
+    if (blockAvailability(runDir) !== 'none' && (await isSocketListening(agentSocketPath(runDir))))
+      return;
     await sleep(100);
   }
 }

@@ -7,7 +7,7 @@ import type { Born } from '../../agent/index.ts';
 import { callAgent } from '../../api/index.ts';
 import type { Status } from '../../contract/status.ts';
 import type { DamagedState } from '../../store/index.ts';
-import { listed } from '../../support/text.ts';
+import { formatList } from '../../support/text.ts';
 import { printResult } from '../answer.ts';
 import { nodeOptions } from '../config/index.ts';
 import { withFlagNames } from '../inFlags.ts';
@@ -130,7 +130,10 @@ async function briefRefusal(error: Refusal, token: string): Promise<Result<never
     const [, , host, , port] = multiaddr.split('/');
     return `${host} port ${port}`;
   });
-  return refuse(error.code, `No connection to the token's host (${listed(endpoints)}). ${reason}`);
+  return refuse(
+    error.code,
+    `No connection to the token's host (${formatList(endpoints)}). ${reason}`,
+  );
 }
 
 /** Prints that this node is now a member, and how to start its agent. */

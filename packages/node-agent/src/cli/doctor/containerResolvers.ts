@@ -1,7 +1,7 @@
 /** Finds this host's running containers in /proc, with their name servers. It calls no runtime, because one may hang or be stopped. */
 import { readFileSync, type Stats, statSync } from 'node:fs';
 import type { AddressReport } from '../../contract/addresses.ts';
-import { namesIn } from '../../support/files.ts';
+import { listDirectory } from '../../support/files.ts';
 
 /** A running container that has an address of this node. */
 export interface RunningContainer {
@@ -45,7 +45,7 @@ export function parseNameServers(text: string): readonly string[] {
 export function runningContainers(
   allocations: readonly AddressReport[],
 ): readonly RunningContainer[] {
-  const pids = namesIn('/proc').map(Number).filter(Number.isInteger);
+  const pids = listDirectory('/proc').map(Number).filter(Number.isInteger);
   const seen = new Set([statOf('/proc/self/ns/net')?.ino, undefined]);
   const found: RunningContainer[] = [];
   for (const pid of pids.sort((a, b) => a - b)) {
@@ -70,7 +70,7 @@ function allocationOf(
   allocations: readonly AddressReport[],
 ): AddressReport | undefined {
   const links = `/proc/${pid}/root/sys/class/net`;
-  const macs = namesIn(links).map((link) => readSmallFile(`${links}/${link}/address`).trim());
+  const macs = listDirectory(links).map((link) => readSmallFile(`${links}/${link}/address`).trim());
   const mount =
     /^.* \/etc\/resolv\.conf .*$/m.exec(readSmallFile(`/proc/${pid}/mountinfo`))?.[0] ?? '';
   return allocations.find(({ network, container }) =>

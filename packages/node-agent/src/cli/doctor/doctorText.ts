@@ -1,7 +1,7 @@
 /** Formats the result of `hedgerow doctor` as text. */
 
 import { membershipCodes, replaceHostAdvice } from '@hedgerow/core/internal/diagnostics';
-import { followsFromOutage, lacksDonors } from '../../support/outage.ts';
+import { isCausedByOutage, lacksDonors } from '../../support/outage.ts';
 import { plural } from '../../support/text.ts';
 import { recoveryLines } from '../text/healthText.ts';
 import { colourByTone, type Screen, type Tone } from '../text/terminal.ts';
@@ -56,7 +56,7 @@ function isMembershipAdvice({ level, code = '' }: Diagnosed): boolean {
 function isOutageEffect(finding: Diagnosed): boolean {
   const { code, cause } = finding;
   if (code === 'space' && cause === 'owners-unreachable') return true;
-  return followsFromOutage(finding) || lacksDonors(finding);
+  return isCausedByOutage(finding) || lacksDonors(finding);
 }
 
 /** Prints why a pool has no address as the remedy of that problem, instead of as a warning with a second remedy. */

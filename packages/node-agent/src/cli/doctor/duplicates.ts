@@ -1,6 +1,6 @@
 /** Reports the addresses that are live on two nodes. */
 import { adviceFor } from '@hedgerow/core/internal/diagnostics';
-import { listed, nameOrId, plural } from '../../support/text.ts';
+import { formatList, nameOrId, plural } from '../../support/text.ts';
 import { duplicateAlarm } from '../../wording/duplicates.ts';
 import type { Facts } from './facts.ts';
 import { type Finding, okFinding, skipped, toFinding } from './findings.ts';
@@ -19,6 +19,6 @@ export function checkDuplicates({ agent: { status }, comparison }: Facts): reado
   if (duplicates.length === 0)
     findings.push(okFinding(`no address is allocated twice on ${plural(compared, 'host')}`));
   if (missing.length > 0)
-    findings.push(skipped(`cannot compare the addresses of ${listed(missing.map(nameOrId))}`));
+    findings.push(skipped(`cannot compare the addresses of ${formatList(missing.map(nameOrId))}`));
   return findings;
 }

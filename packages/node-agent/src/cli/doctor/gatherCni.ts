@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { overlaps, parsePrefix, prefixOf } from '@hedgerow/core/address';
 import type { Pool } from '@hedgerow/core/pool';
 import * as z from 'zod';
-import { namesIn } from '../../support/files.ts';
+import { listDirectory } from '../../support/files.ts';
 import { readInputBytes } from '../../support/inputFile.ts';
 import { runProgram } from '../../support/programs.ts';
 import type { CniFacts, NetworkFacts, PluginFacts } from './facts.ts';
@@ -62,7 +62,7 @@ async function inspectPlugin(path: string): Promise<PluginFacts> {
 }
 
 function networkFiles(directory: string): readonly string[] {
-  const names = namesIn(directory).filter((name) => /\.(conflist|conf|json)$/.test(name));
+  const names = listDirectory(directory).filter((name) => /\.(conflist|conf|json)$/.test(name));
   return names.map((name) => join(directory, name));
 }
 

@@ -33,7 +33,7 @@ import {
   readUptimeSeconds,
   rootProblem,
 } from '../../rundir/index.ts';
-import { namesIn } from '../../support/files.ts';
+import { listDirectory } from '../../support/files.ts';
 import type { DirectoryFacts, Facts } from './facts.ts';
 
 /** Inspects a directory of the agent. `findProblem` finds further problems, and runs only if the current user owns it. */
@@ -99,7 +99,7 @@ export function canAllocate(run: string): boolean {
   const runPaths = runPlace(run, readBootId());
   if (runPaths === undefined || isUnconfirmed(run)) return false;
   return readRunDirPools(run).some(
-    ({ name }) => namesIn(areaPath(runPaths, name, 'blocks')).length > 0,
+    ({ name }) => listDirectory(areaPath(runPaths, name, 'blocks')).length > 0,
   );
 }
 

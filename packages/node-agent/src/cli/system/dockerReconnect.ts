@@ -7,7 +7,7 @@
  * that match: a config-only network whose name is the former id. It has no device and no addresses, and survives a prune.
  */
 import { ok, type Result } from '@hedgerow/core';
-import { listed } from '../../support/text.ts';
+import { formatList } from '../../support/text.ts';
 import {
   isDisconnected,
   placeholderLabel,
@@ -39,7 +39,7 @@ export async function reconnectContainers(host: Host): Promise<void> {
   for (const container of found.value.stopped.filter(isDisconnected)) {
     const { name, staleNetworks, networks } = container;
     const targets = staleNetworks.length > 0 ? staleNetworks : networks;
-    const description = `the stopped container ${name} to the network${targets.length > 1 ? 's' : ''} ${listed(targets)}`;
+    const description = `the stopped container ${name} to the network${targets.length > 1 ? 's' : ''} ${formatList(targets)}`;
     const done = await repair(host, container, placeholders);
     host.notify(
       done.ok

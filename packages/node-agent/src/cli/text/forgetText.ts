@@ -1,7 +1,14 @@
 /** What `hedgerow forget` prints. Each prompt says what the operator confirms, what happens, and the risk. */
 import type { ForgetReport } from '../../contract/departures.ts';
 import type { MemberReport, NamedMember } from '../../contract/members.ts';
-import { addressCount, listed, nameOrId, plural, shortId, timeText } from '../../support/text.ts';
+import {
+  addressCount,
+  formatList,
+  nameOrId,
+  plural,
+  shortId,
+  timeText,
+} from '../../support/text.ts';
 import { isFounder } from '../roster.ts';
 
 /** The prompt of a plain `forget`. */
@@ -109,7 +116,7 @@ function ownedText(reports: readonly ForgetReport[]): string {
   for (const { pool, size } of reports.flatMap(({ owned }) => owned))
     sizes.set(pool, (sizes.get(pool) ?? 0) + size);
   if (sizes.size === 0) return 'any addresses (none are known here)';
-  return listed([...sizes].map(([pool, size]) => `${addressCount(size)} of pool ${pool}`));
+  return formatList([...sizes].map(([pool, size]) => `${addressCount(size)} of pool ${pool}`));
 }
 
 /** Says when the addresses are allocated again. `subject` names those that get a hold-down. */

@@ -13,7 +13,7 @@ import type {
   NodeReport,
   PoolMap,
 } from '../../contract/status.ts';
-import { amount, plural, shortId } from '../../support/text.ts';
+import { formatCount, plural, shortId } from '../../support/text.ts';
 import { colourByIndex, colourByTone, type Screen, table } from './terminal.ts';
 
 /** The data from which `hedgerow map` draws the pools. */
@@ -163,7 +163,7 @@ function shareRow(
     colourByIndex(badge?.letter ?? '.', badge?.colour, colour),
     `${name || '?'}${member === self ? ' (this host)' : ''}`,
     `${(share * 100).toFixed(1)} %`,
-    amount(addresses),
+    formatCount(addresses),
     used === undefined
       ? colourByTone(states[node?.state ?? 'here'], 'doubtful', colour)
       : `${used} in use`,

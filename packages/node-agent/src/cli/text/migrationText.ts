@@ -1,6 +1,6 @@
 /** Formats a migration as text: what is fenced, why, and what to run next. */
 import type { MigratingMember, MigrationReport } from '../../contract/migrations.ts';
-import { amount, listed, nameOrId } from '../../support/text.ts';
+import { formatCount, formatList, nameOrId } from '../../support/text.ts';
 import { table } from './terminal.ts';
 
 const stages: Readonly<Record<MigratingMember['stage'], string>> = {
@@ -18,7 +18,8 @@ export function migrationsText(reports: readonly MigrationReport[]): string {
 /** Text of one migration, without a final newline. */
 export function migrationText(report: MigrationReport): string {
   const { pool, state, range, fencedAddresses, members } = report;
-  const count = fencedAddresses === 1 ? '1 address is' : `${amount(fencedAddresses)} addresses are`;
+  const count =
+    fencedAddresses === 1 ? '1 address is' : `${formatCount(fencedAddresses)} addresses are`;
   const fenced = fencedAddresses === 0 ? 'nothing is' : count;
   const isOpen = state === 'open';
   const rows = members
@@ -26,7 +27,7 @@ export function migrationText(report: MigrationReport): string {
     .map((each) => rowOf(each, isOpen));
   return [
     `migration of pool ${pool}  ${state}: ${fenced} fenced on this host`,
-    ...(isOpen ? [`  The old allocator may still use ${listed(range)}.`] : []),
+    ...(isOpen ? [`  The old allocator may still use ${formatList(range)}.`] : []),
     ...(rows.length === 0 ? [] : [table(rows)]),
     ...adviceFor(report).map((line) => `  ${line}`),
   ].join('\n');
@@ -38,9 +39,9 @@ function rowOf(member: MigratingMember, isOpen: boolean): readonly string[] {
   const facts = [
     ...(isGone ? ['left or forgotten'] : isOpen ? [stages[stage]] : []),
     ...(isConfirmed || isGone ? [] : ['has not confirmed the fence']),
-    ...(own.length === 0 ? [] : [`allocates in ${listed(own)}`]),
-    ...(held.length === 0 ? [] : [`old containers hold ${listed(held)}`]),
-    ...(heldByHost === undefined ? [] : [`its host has ${listed(heldByHost)}`]),
+    ...(own.length === 0 ? [] : [`allocates in ${formatList(own)}`]),
+    ...(held.length === 0 ? [] : [`old containers hold ${formatList(held)}`]),
+    ...(heldByHost === undefined ? [] : [`its host has ${formatList(heldByHost)}`]),
   ];
   return [nameOrId(member), facts.join('; ')];
 }
@@ -52,7 +53,7 @@ function heldByContainers({ held, heldByHost }: MigratingMember): readonly strin
 function adviceFor({ pool, state, members }: MigrationReport): readonly string[] {
   const endCommand = `"hedgerow migration end ${pool}" on an operator host`;
   const names = (matches: (member: MigratingMember) => boolean): string =>
-    listed(members.filter(matches).map(nameOrId));
+    formatList(members.filter(matches).map(nameOrId));
   const unconfirmed = names(({ isConfirmed, isGone }) => !isConfirmed && !isGone);
   const notImported = names(({ stage, isGone }) => stage !== 'imported' && !isGone);
   const resumed = names(({ stage, held }) => stage === 'importing' && held.length > 0);

@@ -17,8 +17,8 @@ import type {
 } from '../../contract/status.ts';
 import {
   addressCount,
-  amount,
-  listed,
+  formatCount,
+  formatList,
   nameOrId,
   plural,
   shortId,
@@ -97,7 +97,7 @@ function fullPoolsText(waiting: Status['waiting']): readonly string[] {
   const full = waiting.filter(({ code, args }) => code === 'space' && args?.['free'] === 0);
   if (full.length === 0) return [];
   return [
-    `Containers cannot start in pool ${listed(full.map(({ pool = '' }) => pool))}: this host has no free address there.`,
+    `Containers cannot start in pool ${formatList(full.map(({ pool = '' }) => pool))}: this host has no free address there.`,
   ];
 }
 
@@ -152,7 +152,7 @@ function poolText(pool: PoolStatus, status: StatusWithNodes, isVerbose: boolean)
   const committed = pool.holdings.filter((holding) => holding.use === 'committed');
   const used = committed.reduce((sum, holding) => sum + holding.used, 0);
   const blocks = `${plural(committed.length, 'block')} of /${pool.blockLength}`;
-  const freeText = `, ${pool.free.committed} free, ${amount(pool.free.reserve)} ${isVerbose ? 'in reserve' : 'spare'}`;
+  const freeText = `, ${pool.free.committed} free, ${formatCount(pool.free.reserve)} ${isVerbose ? 'in reserve' : 'spare'}`;
   const durable = pool.durableAddresses ? ` (${pool.durableAddresses} durable)` : '';
   const usageText = `${used} in use${durable}${pool.disabled || pool.outsideZone ? '' : freeText}`;
   const rows = isVerbose ? rowsOf(pool.holdings) : plainRowsOf(pool.holdings);
@@ -282,7 +282,7 @@ function offlineText(status: StatusWithNodes, isVerbose: boolean): readonly stri
     return [`${title}  not usable until you confirm this disk\n${table(rows)}`];
   const { pinAwaits = [] } = offline;
   const effect = offline.pinned?.length ? 'the others become usable' : 'the time limit ends';
-  const waitText = `\n  ${effect} once this host gets a confirmation from ${listed(pinAwaits, maxListed)}${pinAdvice(status, pinAwaits)}`;
+  const waitText = `\n  ${effect} once this host gets a confirmation from ${formatList(pinAwaits, maxListed)}${pinAdvice(status, pinAwaits)}`;
   const validity = offline.pinned?.length ? pinnedText(offline, isVerbose) : validityText(offline);
   return [`${title}  ${validity}\n${table(rows)}${pinAwaits.length > 0 ? waitText : ''}`];
 }
@@ -297,10 +297,10 @@ function pinAdvice(
   const isOlder = ({ told }: NodeReport): boolean =>
     told !== undefined && told.version.localeCompare(version, 'en', { numeric: true }) < 0;
   const absent = awaitedAmong(peers.filter(({ connected, apart }) => !connected && !apart));
-  if (absent.length > 0) return `: start Hedgerow on ${listed(absent, maxListed)}`;
+  if (absent.length > 0) return `: start Hedgerow on ${formatList(absent, maxListed)}`;
   const outdatedHosts = awaitedAmong(nodes.filter(isOlder));
   return outdatedHosts.length > 0
-    ? `: upgrade Hedgerow on ${listed(outdatedHosts, maxListed)}`
+    ? `: upgrade Hedgerow on ${formatList(outdatedHosts, maxListed)}`
     : '';
 }
 
@@ -347,6 +347,6 @@ export function checkpointText(report: CheckpointReport | undefined): readonly s
   if (entries < dueAt || waitsFor.length === 0) return [];
   const names = waitsFor.map(nameOrId).sort();
   return [
-    `checkpoint  the first one waits for ${plural(names.length, 'host')} to be upgraded: ${listed(names, maxNamesShown)}`,
+    `checkpoint  the first one waits for ${plural(names.length, 'host')} to be upgraded: ${formatList(names, maxNamesShown)}`,
   ];
 }

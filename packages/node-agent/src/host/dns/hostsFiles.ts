@@ -2,7 +2,7 @@
 import { chmodSync, mkdirSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { dnsDomain, dnsHostsPath, dnsProbePath } from '@hedgerow/core/internal/podNames';
-import { namesIn, textOrEmpty } from '../../support/files.ts';
+import { listDirectory, textOrEmpty } from '../../support/files.ts';
 import { groupByName, type NameList, type NameRecord, probeRecord } from './names.ts';
 
 /** Replaces a file in one step, unless it has this text. dnsmasq ignores the temporary file, whose name begins with a dot. */
@@ -35,7 +35,7 @@ export function writeHosts(
     if ((statSync(path).mode & 0o777) !== 0o755) chmodSync(path, 0o755);
   }
   const files = new Map(byMember).set(basename(dnsProbePath(runDir)), [probeRecord]);
-  for (const file of namesIn(directory)) if (!files.has(file)) rmSync(join(directory, file));
+  for (const file of listDirectory(directory)) if (!files.has(file)) rmSync(join(directory, file));
   for (const [file, records] of files) {
     const lines = records.map(([name, address]) => `${address} ${name}.${dnsDomain}\n`);
     replaceFile(join(directory, file), lines.join(''));
@@ -56,5 +56,5 @@ export function readHosts(runDir: string, member: string): NameList {
 /** Removes all hosts files. Their directory stays, because a running dnsmasq would not watch a new one. */
 export function clearHosts(runDir: string): void {
   const directory = dnsHostsPath(runDir);
-  for (const file of namesIn(directory)) rmSync(join(directory, file));
+  for (const file of listDirectory(directory)) rmSync(join(directory, file));
 }

@@ -1,6 +1,6 @@
 /** Tells a stopped container of this host from a removed one, also for Podman, and before Docker has started. */
 import { existsSync } from 'node:fs';
-import { namesIn } from '../../support/files.ts';
+import { listDirectory } from '../../support/files.ts';
 import type { OwnContainers } from './copyState.ts';
 import type { DockerContainer } from './dockerFile.ts';
 import { addressesOf } from './plainNames.ts';
@@ -14,7 +14,7 @@ export function ownContainers(
   podmanStorage = '/var/lib/containers/storage',
 ): OwnContainers {
   const existsInPodman = (id: string): boolean =>
-    namesIn(podmanStorage).some((folder) =>
+    listDirectory(podmanStorage).some((folder) =>
       existsSync(`${podmanStorage}/${folder}/${id}/userdata`),
     );
   return {

@@ -4,7 +4,7 @@
  */
 /// <reference lib="es2024.collection" />
 import { dnsDomain } from '@hedgerow/core/internal/podNames';
-import { namesIn, textOrEmpty } from '../../support/files.ts';
+import { listDirectory, textOrEmpty } from '../../support/files.ts';
 import { noProject } from './names.ts';
 import type { DomainContext } from './plainNames.ts';
 
@@ -64,7 +64,7 @@ export function readPodmanClients(
 /** After the line with the gateways, each line is `ID IPV4 IPV6 NAME,ALIAS,...`. An address may be empty. */
 function aardvarkNetworks(root: string): readonly Network[] {
   const folder = `${root}/networks/aardvark-dns`;
-  return namesIn(folder).map((network) =>
+  return listDirectory(folder).map((network) =>
     readLines(`${folder}/${network}`)
       .slice(1)
       .map((line) => line.split(' ')[3]?.split(',') ?? []),
@@ -74,13 +74,13 @@ function aardvarkNetworks(root: string): readonly Network[] {
 /** Podman's CNI backend has a hosts file for each network. */
 function dnsnameNetworks(root: string): readonly Network[] {
   const folder = `${root}/cni/dnsname`;
-  return namesIn(folder).map((network) =>
+  return listDirectory(folder).map((network) =>
     readLines(`${folder}/${network}/addnhosts`).map((line) => line.trim().split(/\s+/).slice(1)),
   );
 }
 
 function searchesDomain(root: string, id: string): boolean {
-  return namesIn(`${root}/storage`)
+  return listDirectory(`${root}/storage`)
     .flatMap((folder) => readLines(`${root}/storage/${folder}/${id}/userdata/resolv.conf`))
     .some((line) => line.startsWith('search') && line.split(/\s+/).includes(dnsDomain));
 }

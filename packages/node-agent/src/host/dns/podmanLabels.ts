@@ -2,7 +2,7 @@
 import { existsSync, rmSync, statSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { podmanLabelsPath } from '@hedgerow/core/internal/podNames';
-import { namesIn, textOrEmpty } from '../../support/files.ts';
+import { listDirectory, textOrEmpty } from '../../support/files.ts';
 import type { ContainerTraits, Labels } from './compose.ts';
 import { isStateful } from './stateful.ts';
 
@@ -46,7 +46,7 @@ export function readPodmanTraits(runDir: string, container: string): ContainerTr
 export function prunePodmanLabels(runDir: string, containers: readonly string[]): void {
   const prefix = podmanLabelsPath(runDir, '');
   const wanted = new Set(containers.map((container) => podmanLabelsPath(runDir, container)));
-  for (const name of namesIn(dirname(prefix))) {
+  for (const name of listDirectory(dirname(prefix))) {
     const path = join(dirname(prefix), name);
     if (
       name.startsWith(basename(prefix)) &&

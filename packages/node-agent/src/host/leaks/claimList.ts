@@ -19,7 +19,7 @@ import {
   recordPath,
 } from '@hedgerow/core/claims';
 import { durableNetwork } from '@hedgerow/core/internal/durableClaims';
-import { inTurns, type Steps } from '../../support/turns.ts';
+import { runInTurns, type Steps } from '../../support/turns.ts';
 
 /** A claim, and the path of the namespace for which it was made. */
 export interface NamedClaim {
@@ -70,7 +70,7 @@ export function createClaimList(files: Files, place: RunPlace): ClaimList {
     cache = next;
     return claims;
   }
-  return () => inTurns(list());
+  return () => runInTurns(list());
 }
 
 function readAttachment(

@@ -34,7 +34,7 @@ async function costOfRelease(count: number) {
     claims: async () => (await list()).map((each) => new Proxy<typeof each>(each, { get })),
     nowMs: () => machine.nowMs,
   });
-  const cost = await counted.cost(async () => {
+  const cost = await counted.measure(async () => {
     await collector.check(false);
     machine.advanceClock(minCheckGapMs);
     await collector.check(false);
@@ -57,7 +57,7 @@ test("containers that restart between the leak collector's slices keep their add
   machine.advanceClock(minCheckGapMs);
   const living = new Set<string>();
   let turn = 0;
-  await new CountedFiles(machine.files).cost(
+  await new CountedFiles(machine.files).measure(
     () => collector.release(),
     () => {
       // From the end, so that the collector has judged the old claim and has yet to free it.
@@ -75,7 +75,7 @@ test("containers that restart between the leak collector's slices keep their add
 test('a single check of the leak collector releases nothing, however long it takes', async () => {
   const machine = halfGone(100);
   const collector = machine.collector();
-  await new CountedFiles(machine.files).cost(
+  await new CountedFiles(machine.files).measure(
     () => collector.check(false),
     () => machine.advanceClock(minCheckGapMs),
   );

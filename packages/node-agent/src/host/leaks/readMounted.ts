@@ -1,7 +1,7 @@
 /** Reads the addresses of network namespaces that have a mount and no process, such as a pod's between two containers. Never throws. */
 
 import { existsSync } from 'node:fs';
-import { ownPlugin } from '../../support/ownPlugin.ts';
+import { bundledPluginPath } from '../../support/ownPlugin.ts';
 import { runProgram } from '../../support/programs.ts';
 import { parseFibTrie, parseIfInet6 } from './netFiles.ts';
 import type { InspectionFailure } from './types.ts';
@@ -61,8 +61,11 @@ async function readViaNetlink(paths: readonly string[]): Promise<readonly Namesp
 }
 
 async function netlinkLines(verb: string, paths: readonly string[]): Promise<readonly string[]> {
-  if (ownPlugin === undefined) return [];
-  const { error, stdout } = await runProgram(ownPlugin, [verb, ...paths], { ...limits, env: {} });
+  if (bundledPluginPath === undefined) return [];
+  const { error, stdout } = await runProgram(bundledPluginPath, [verb, ...paths], {
+    ...limits,
+    env: {},
+  });
   return error === null ? stdout.split('\n').slice(0, -1) : [];
 }
 

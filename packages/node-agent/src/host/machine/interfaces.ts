@@ -3,7 +3,7 @@
 import { closeSync, existsSync, openSync, readSync } from 'node:fs';
 import { join } from 'node:path';
 import { validAddresses } from '../../support/addresses.ts';
-import { namesIn } from '../../support/files.ts';
+import { listDirectory } from '../../support/files.ts';
 
 /** The interfaces of a host, read once. */
 export interface Interfaces {
@@ -78,14 +78,14 @@ function uplinksOf(
 /** True for a bridge that has no port to a network outside this host. */
 function isGuestBridge(folder: string): boolean {
   if (!existsSync(join(folder, 'bridge'))) return false;
-  return namesIn(join(folder, 'brif')).every((port) => guestPorts.test(port));
+  return listDirectory(join(folder, 'brif')).every((port) => guestPorts.test(port));
 }
 
 /** True for a physical interface, and for a VLAN, bond or bridge on top of one. */
 function hasHardware(folder: string, depth = 0): boolean {
   if (existsSync(join(folder, 'device'))) return true;
   if (depth > 4) return false;
-  const lowerDevices = namesIn(folder).filter((name) => name.startsWith('lower_'));
+  const lowerDevices = listDirectory(folder).filter((name) => name.startsWith('lower_'));
   return lowerDevices.some((name) => hasHardware(join(folder, name), depth + 1));
 }
 

@@ -2,7 +2,7 @@
 
 import { join } from 'node:path';
 import type { MachineIds } from '../../contract/agent.ts';
-import { namesIn, textOrEmpty } from '../../support/files.ts';
+import { listDirectory, textOrEmpty } from '../../support/files.ts';
 
 const machineFiles = ['etc/machine-id', 'sys/class/dmi/id/product_uuid'];
 
@@ -23,7 +23,7 @@ export function readMachineIds(root = '/'): MachineIds {
 
 function generationPaths(root: string): readonly string[] {
   return deviceFolders.flatMap((folder) => {
-    const devices = namesIn(join(root, folder)).filter((name) => name.startsWith('VMGENCTR'));
+    const devices = listDirectory(join(root, folder)).filter((name) => name.startsWith('VMGENCTR'));
     return devices.flatMap((name) => generationFiles.map((file) => join(root, folder, name, file)));
   });
 }

@@ -14,7 +14,7 @@ import { blockOf, bookPool, type ReservedReason, reservedReason } from '@hedgero
 import type { MemberId } from '@hedgerow/core/crypto';
 import { hostPrefixes, type MemberBody } from '@hedgerow/core/entries';
 import type { Pool } from '@hedgerow/core/pool';
-import { single, validAddresses } from '../../support/addresses.ts';
+import { hostPrefix, validAddresses } from '../../support/addresses.ts';
 
 /** The host addresses that other members announce, by member. */
 export type HostsOfMembers = ReadonlyMap<MemberId, Pick<MemberBody, 'nodeAddresses' | 'inPools'>>;
@@ -38,7 +38,7 @@ export function announcedInPool(
   { nodeAddresses, inPools = [] }: Pick<MemberBody, 'nodeAddresses' | 'inPools'>,
 ): readonly Prefix[] {
   const poolPrefix = prefixOf(pool.prefix);
-  const announced = [...validAddresses(nodeAddresses).map(single), ...inPools.map(prefixOf)];
+  const announced = [...validAddresses(nodeAddresses).map(hostPrefix), ...inPools.map(prefixOf)];
   const inside = announced.filter((each) => covers(poolPrefix, each));
   return inside.length === 0 ? [] : noMoreThan(mergePrefixes(inside), sizeNumber(poolPrefix) / 2);
 }

@@ -103,7 +103,7 @@ export class NameWatcher {
     clearTimeout(this.#incompleteTimer);
     if (!isComplete)
       this.#incompleteTimer = setTimeout(() => this.#schedule([]), reinspectDelayMs).unref();
-    await sleep(this.#rateLimit.count(performance.now()), undefined, { signal });
+    await sleep(this.#rateLimit.recordRun(performance.now()), undefined, { signal });
   }
 
   #subscribe(): ClientRequest {

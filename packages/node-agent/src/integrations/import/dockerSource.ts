@@ -10,7 +10,7 @@ import { formatPrefix, overlaps, parseAddress, prefixOf, subtract } from '@hedge
 import { outsideZoneText, zoneAdvice } from '@hedgerow/core/internal/zones';
 import type { Allocator } from '../../allocator/index.ts';
 import { addressesInSandboxes, addressesOfHost } from '../../host/leaks/index.ts';
-import { single } from '../../support/addresses.ts';
+import { hostPrefix } from '../../support/addresses.ts';
 import { fileErrorText } from '../../support/fileErrorText.ts';
 import { shellQuote } from '../../support/text.ts';
 import { type DockerNetwork, readAllNetworks, readNetwork } from '../docker/index.ts';
@@ -206,7 +206,7 @@ function planNetwork(
 
 /** Warns the operator of the addresses that the old Docker network could use, but that the pools do not allow. */
 function poolNotes(cluster: ClusterState, old: DockerNetwork): readonly string[] {
-  const reserved = old.reserved.flatMap((each) => parseGoAddress(each) ?? []).map(single);
+  const reserved = old.reserved.flatMap((each) => parseGoAddress(each) ?? []).map(hostPrefix);
   const ranges = rangesByPool(
     cluster,
     old.space.flatMap((part) => subtract(part, reserved)),
@@ -217,7 +217,9 @@ function poolNotes(cluster: ClusterState, old: DockerNetwork): readonly string[]
     const fixed = old.endpoints
       .map(({ address }) => address)
       .filter((address) => poolOf(cluster, address) === pool)
-      .filter((address) => allowedSpans(pool, [single(must(parseAddress(address)))]).length === 0);
+      .filter(
+        (address) => allowedSpans(pool, [hostPrefix(must(parseAddress(address)))]).length === 0,
+      );
     const command = `hedgerow pool set ${pool.name} ${fixed.map((each) => `static+=${each}`).join(' ')}`;
     return [
       ...checkPoolFit(pool, { space, mayRequest: true, hasFallback: true, nodes: 1 }).notes,

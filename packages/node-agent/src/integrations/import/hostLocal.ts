@@ -15,7 +15,7 @@ import {
   sizeOf,
 } from '@hedgerow/core/address';
 import * as z from 'zod';
-import { single } from '../../support/addresses.ts';
+import { hostPrefix } from '../../support/addresses.ts';
 import { fileErrorText } from '../../support/fileErrorText.ts';
 import { readInputText } from '../../support/inputFile.ts';
 import { readText } from './documents.ts';
@@ -211,7 +211,7 @@ function rangeOf(raw: RawRange, nodeSubnets: readonly Prefix[]): Result<Range> {
     );
   const gateway = raw.gateway ?? offsetAddress(subnet, 1n);
   if (gateway.family !== subnet.family) return refuseOutside('gateway', gateway);
-  return ok({ subnet, first, last, gateway, excluded: [single(gateway)] });
+  return ok({ subnet, first, last, gateway, excluded: [hostPrefix(gateway)] });
 }
 
 /**

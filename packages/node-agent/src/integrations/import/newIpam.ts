@@ -19,7 +19,7 @@ import {
 } from '@hedgerow/core/address';
 import { defaultRunDir } from '@hedgerow/core/claims';
 import type { Allocator, OpenPoolInfo } from '../../allocator/index.ts';
-import { single } from '../../support/addresses.ts';
+import { hostPrefix } from '../../support/addresses.ts';
 import type { ClusterState } from './fence.ts';
 import { type Fields, isFields, parseGoAddress, stringOrEmpty } from './goJson.ts';
 import { isRewritable } from './networkFile.ts';
@@ -174,7 +174,7 @@ function checkPoolFits(
  */
 function isNarrowed({ subnet }: Range, all: readonly Range[]): boolean {
   // Ignore an exclusion of only the subnet's last address, because whereabouts always skips it, even in IPv6.
-  const last = single(lastAddress(subnet));
+  const last = hostPrefix(lastAddress(subnet));
   const own = all.filter((range) => overlaps(range.subnet, subnet));
   return unallocatedParts(own).some((part) => !covers(last, part));
 }
@@ -264,7 +264,7 @@ function subnetKeys(
 /** Returns the reserved addresses of a subnet, which hedgerow-ipam never allocates. */
 function reservedAddresses({ subnet, gateway }: Range): readonly Prefix[] {
   const broadcast = subnet.family === 4 ? lastAddress(subnet) : undefined;
-  return [subnet, broadcast, gateway].flatMap((each) => (each ? [single(each)] : []));
+  return [subnet, broadcast, gateway].flatMap((each) => (each ? [hostPrefix(each)] : []));
 }
 
 /** The parts of the subnets that no range allocates. */

@@ -10,7 +10,7 @@ import { formatAddress, type Prefix, prefixOf } from '@hedgerow/core/address';
 import { coversAll } from '@hedgerow/core/internal/fence';
 import { spanOf, spansOverlap } from '@hedgerow/core/internal/pool';
 import type { Allocator } from '../../allocator/index.ts';
-import { single } from '../../support/addresses.ts';
+import { hostPrefix } from '../../support/addresses.ts';
 import { mkdirDurably, removeDurably } from '../../support/disk.ts';
 import { fileErrorText } from '../../support/fileErrorText.ts';
 import { readText } from './documents.ts';
@@ -194,7 +194,7 @@ export function evidenceFromLeases(
     const [address, holder] = [parseGoAddress(text), allocator.holder(text)];
     const isOwnAllocation = holder.ok && holder.value?.network === name;
     return address && !isOwnAllocation
-      ? [{ name, space: [single(address)], evidence, isPast: true }]
+      ? [{ name, space: [hostPrefix(address)], evidence, isPast: true }]
       : [];
   };
   const cached = [

@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { mergePrefixes, prefixOf } from '@hedgerow/core/address';
 import type { MigrationStep } from '../../contract/migrations.ts';
-import { single } from '../../support/addresses.ts';
+import { hostPrefix } from '../../support/addresses.ts';
 import { mkdirDurably, removeDurably, renameDurably, writeDurably } from '../../support/disk.ts';
 import { fileErrorText } from '../../support/fileErrorText.ts';
 import { withoutServerFields } from './appliable.ts';
@@ -163,7 +163,7 @@ function isFirstMigrationOpen(cluster: ClusterState, pool: string): boolean {
  * migration may have lifted their fence.
  */
 function returnedRanges(old: OldNetwork, cluster: ClusterState): readonly PoolRange[] {
-  const gateways = old.sets.flat().flatMap(({ gateway }) => (gateway ? [single(gateway)] : []));
+  const gateways = old.sets.flat().flatMap(({ gateway }) => (gateway ? [hostPrefix(gateway)] : []));
   const baseRanges = rangesByPool(cluster, old.space);
   if (baseRanges.every(({ pool }) => isFirstMigrationOpen(cluster, pool))) return baseRanges;
   return rangesByPool(cluster, mergePrefixes([...old.space, ...gateways]));

@@ -14,7 +14,7 @@ import {
   sizeOf,
 } from '@hedgerow/core/address';
 import * as z from 'zod';
-import { single } from '../../support/addresses.ts';
+import { hostPrefix } from '../../support/addresses.ts';
 import { parseJson, readText } from './documents.ts';
 import {
   badFile,
@@ -235,5 +235,5 @@ function parseRange(text: string): { subnet: Prefix; first?: Address; last?: Add
 
 function parseExclusion(text: string): Prefix | undefined {
   const address = parseGoAddress(text);
-  return address === undefined ? parseGoCidr(text)?.prefix : single(address);
+  return address === undefined ? parseGoCidr(text)?.prefix : hostPrefix(address);
 }

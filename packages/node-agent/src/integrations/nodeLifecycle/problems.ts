@@ -3,7 +3,7 @@ import type { MemberId } from '@hedgerow/core/crypto';
 import { unattendedSteps } from '@hedgerow/core/internal/recovery';
 import type { RemovalReport, RemovalStep } from '../../contract/departures.ts';
 import type { NodeAlarm } from '../../contract/status.ts';
-import { listed, nameOrId } from '../../support/text.ts';
+import { formatList, nameOrId } from '../../support/text.ts';
 import { advisedSteps } from '../../wording/removals.ts';
 import { silentMembers, type View } from './view.ts';
 
@@ -25,7 +25,7 @@ export function lossProblems(
 ): ReadonlyMap<string, NodeAlarm> {
   const steps = unattendedSteps(advisedSteps(plan), silentMembers(view));
   const names = (members: readonly MemberId[]): string =>
-    listed(
+    formatList(
       view.members.filter(({ member }) => members.includes(member)).map(nameOrId),
       members.length > 6 ? 2 : 6,
     );

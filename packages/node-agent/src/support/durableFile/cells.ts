@@ -3,12 +3,12 @@
  * later release must still read every cell that they produce.
  */
 import { ok, type Result, refuse } from '@hedgerow/core';
-import { nameOfLabel } from '../holderNames.ts';
+import { labelToName } from '../holderNames.ts';
 import { escapeInvisible } from '../text.ts';
 import { roundingProblem } from './numbers.ts';
 
 /** A spreadsheet may turn text that matches these patterns into a formula, a number, a truth value or a date. */
-const convertible = [
+const autoConvertPatterns = [
   /^\P{L}/u,
   /^(true|false|wahr|falsch|vrai|faux|verdadero|falso)$/i,
   /^(jan|ene|f[eé][bv]|m[aä]r|a[pbv]r|ma[iy]|ju[iln]|aug|ago|aoû|sep|o[ck]t|nov|d[eéi][cz])\p{L}*[-\d.,/: ]+$/iu,
@@ -18,33 +18,33 @@ const convertible = [
  * Encodes a name as a CSV cell. A name with invisible characters or surrounding spaces becomes a JSON string. A name
  * that a spreadsheet could misread, for example as a formula or number, gets a leading apostrophe.
  */
-export function cellOf(name: string): string {
+export function encodeNameCell(name: string): string {
   if (escapeInvisible(name.trim()) !== name) return escapeInvisible(JSON.stringify(name));
-  return convertible.some((pattern) => pattern.test(name)) ? `'${name}` : name;
+  return autoConvertPatterns.some((pattern) => pattern.test(name)) ? `'${name}` : name;
 }
 
-/** The inverse of `cellOf`. A cell that `cellOf` never writes, such as `'t Hooft`, is the name itself. */
-export function nameOfCell(cell: string): string {
-  const name = cell.startsWith("'") ? cell.slice(1) : nameOfLabel(cell);
-  return cellOf(name) === cell ? name : cell;
+/** The inverse of `encodeNameCell`. A cell that `encodeNameCell` never writes, such as `'t Hooft`, is the name itself. */
+export function decodeNameCell(cell: string): string {
+  const name = cell.startsWith("'") ? cell.slice(1) : labelToName(cell);
+  return encodeNameCell(name) === cell ? name : cell;
 }
 
 /**
  * Encodes the JSON text of a value as a CSV cell. All but objects and lists get a leading apostrophe. A spreadsheet would
  * convert a number, and a string that is cut after its first quote would look like an empty cell.
  */
-export function cellOfValue(json: string | undefined): string {
+export function encodeValueCell(json: string | undefined): string {
   if (json === undefined) return '';
   // A spreadsheet that splits at semicolons ignores quotes in the middle of a line, so it would run what follows one as a formula.
-  const whole = json.replaceAll(';', '\\u003b');
-  return escapeInvisible(/^[{[]/.test(whole) ? whole : `'${whole}`);
+  const escaped = json.replaceAll(';', '\\u003b');
+  return escapeInvisible(/^[{[]/.test(escaped) ? escaped : `'${escaped}`);
 }
 
 /**
  * Reads a cell of the column `title`. An empty cell has no value, and plain text is a string. A column such as "Notes" holds
  * only strings, objects and lists. In the column that an export writes, text that only starts like JSON is a damaged value.
  */
-export function valueOfCell(cell: string, title: string): Result<unknown> {
+export function decodeValueCell(cell: string, title: string): Result<unknown> {
   if (cell === '') return ok(undefined);
   const json = cell.replace(/^'/, '');
   if (title.toLowerCase() !== 'value' && !/^[{[]/.test(json)) return ok(cell);

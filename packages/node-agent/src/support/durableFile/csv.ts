@@ -3,8 +3,8 @@ import { ok, type Result } from '@hedgerow/core';
 import { parse } from 'csv-parse';
 import { stringify } from 'csv-stringify/sync';
 import { nextTurn } from '../turns.ts';
-import { cellOf, cellOfValue, nameOfCell, valueOfCell } from './cells.ts';
-import { isCut } from './csvEnd.ts';
+import { decodeNameCell, decodeValueCell, encodeNameCell, encodeValueCell } from './cells.ts';
+import { isTruncated } from './csvEnd.ts';
 import { dialect, type Header, isHeader } from './csvHeader.ts';
 import { maxRowBytes, type RowList, rowTooLarge } from './rowList.ts';
 import { badFile, fields, type Row } from './rows.ts';
@@ -27,10 +27,13 @@ export function* formatCsv(rows: readonly Row[]): Generator<string> {
   yield stringify([['name', 'address', 'pool', ...optional]]);
   for (const { name, address, pool, value, poolDefinitions } of rows) {
     // Also quote cells with a semicolon, because in some locales a spreadsheet would start a new cell there.
-    yield stringify([[cellOf(name), address, cellOf(pool)]], { quoted_match: ';', eof: false });
+    yield stringify([[encodeNameCell(name), address, encodeNameCell(pool)]], {
+      quoted_match: ';',
+      eof: false,
+    });
     const cells = {
-      value: cellOfValue(value),
-      poolDefinitions: poolDefinitions ? cellOf(poolDefinitions.join(' ')) : '',
+      value: encodeValueCell(value),
+      poolDefinitions: poolDefinitions ? encodeNameCell(poolDefinitions.join(' ')) : '',
     };
     // Quote all of these cells, so that an import can tell whether the last one is complete.
     yield `${optional.map((field) => `,"${cells[field].replaceAll('"', '""')}"`).join('')}\n`;
@@ -46,7 +49,7 @@ export async function parseCsv(
   let row = header.row;
   let last: Cells | undefined;
   let previous: readonly string[] | undefined;
-  for await (const record of recordsOf(bytes, header)) {
+  for await (const record of readRecords(bytes, header)) {
     if (!record.ok) return record;
     row = record.value.row;
     if (row - list.rows.length > maxIgnoredRows)
@@ -61,7 +64,7 @@ export async function parseCsv(
   if (end === '\n' || end === '\r') return ok(undefined);
   const endsInHeader = row === header.row;
   const endsInRow =
-    last?.row === row && isCut(header, { cells: last.cells, previous, file: bytes });
+    last?.row === row && isTruncated(header, { cells: last.cells, previous, file: bytes });
   if (!endsInHeader && !endsInRow) return ok(undefined);
   return badFile(
     `it seems to be cut off inside row ${row}. Copy the file again, or end that row with a line break if it is complete`,
@@ -74,29 +77,29 @@ function isIgnored(header: Header, cells: readonly string[]): boolean {
 }
 
 function addRow(
-  { titles, at, delimiter }: Header,
+  { titles, indexes, delimiter }: Header,
   { row, cells }: Cells,
   list: RowList,
 ): Result<void> {
   const [name = '', address = '', pool = '', cell = '', definitions = ''] = fields.map((field) =>
-    cells[at[field]]?.trim(),
+    cells[indexes[field]]?.trim(),
   );
   if (name + address === '') return ok(undefined);
   if (cells.slice(titles.length).some((each) => each !== ''))
     return badFile(
       `row ${row} has more cells than the header. Put double quotes around a cell that contains ${JSON.stringify(delimiter)}`,
     );
-  const value = valueOfCell(cell, titles[at.value] ?? '');
+  const value = decodeValueCell(cell, titles[indexes.value] ?? '');
   if (!value.ok) return badFile(`the value in row ${row} ${value.error.message}`);
-  const poolDefinitions = definitions === '' ? [] : nameOfCell(definitions).split(/\s+/);
+  const poolDefinitions = definitions === '' ? [] : decodeNameCell(definitions).split(/\s+/);
   return list.add(
-    { row, name: nameOfCell(name), address, pool: nameOfCell(pool), poolDefinitions },
+    { row, name: decodeNameCell(name), address, pool: decodeNameCell(pool), poolDefinitions },
     value.value,
   );
 }
 
 /** Parses one slice in each turn, from the header on. The caller must stop at a refusal. */
-async function* recordsOf(bytes: Buffer, header: Header): AsyncGenerator<Result<Cells>> {
+async function* readRecords(bytes: Buffer, header: Header): AsyncGenerator<Result<Cells>> {
   const records: Cells[] = [];
   let row = header.row;
   const parser = parse({

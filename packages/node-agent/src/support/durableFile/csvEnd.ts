@@ -8,7 +8,7 @@ import type { Header } from './csvHeader.ts';
 const [quote] = Buffer.from('"');
 
 /** The end of a file that has no final line break. */
-interface Ending {
+interface FileTail {
   /** The cells of the last row. */
   readonly cells: readonly string[];
   /** The cells of the row before it, unless that is the header. */
@@ -17,26 +17,29 @@ interface Ending {
 }
 
 /** True if the last row lacks something that the header or the previous row has. */
-export function isCut({ titles, at }: Header, { cells, previous, file }: Ending): boolean {
+export function isTruncated(
+  { titles, indexes }: Header,
+  { cells, previous, file }: FileTail,
+): boolean {
   const column = cells.length - 1;
   const cell = cells[column] ?? '';
-  const above = previous?.[column];
-  if (column < Math.max(at.name, at.address, at.value)) return true;
-  if (column < at.poolDefinitions && previous === undefined) return true;
+  const cellAbove = previous?.[column];
+  if (column < Math.max(indexes.name, indexes.address, indexes.value)) return true;
+  if (column < indexes.poolDefinitions && previous === undefined) return true;
   if (cells.length < titles.length) {
     // People omit optional cells when they type a file, so a short row is complete if the previous one is as short.
     const isSuspect = previous
       ? previous.length > cells.length
-      : column === at.name || (column === at.address && mayContinue(cell));
+      : column === indexes.name || (column === indexes.address && mayBeTruncated(cell));
     if (isSuspect) return true;
   }
   if (file.at(-1) === quote) return false;
   // An export quotes every value, even a missing one, so an empty cell without quotes may have lost its value.
-  if (column === at.value)
+  if (column === indexes.value)
     return cell === '' && titles[column] === 'value' && allRowsEndInQuotes(file);
-  if (column === at.poolDefinitions) return cell === '' && allRowsEndInQuotes(file);
-  if (column === at.pool) return cell === '' && Boolean(above);
-  return column === at.address && above?.includes('/') === true && mayContinue(cell);
+  if (column === indexes.poolDefinitions) return cell === '' && allRowsEndInQuotes(file);
+  if (column === indexes.pool) return cell === '' && Boolean(cellAbove);
+  return column === indexes.address && cellAbove?.includes('/') === true && mayBeTruncated(cell);
 }
 
 /** True if each line break after the header follows a quote, as in an export that no spreadsheet has saved again. */
@@ -47,6 +50,6 @@ function allRowsEndInQuotes(file: Buffer): boolean {
 }
 
 /** True if a longer address begins with this text. */
-function mayContinue(address: string): boolean {
+function mayBeTruncated(address: string): boolean {
   return parseAddress(`${address}0`).ok;
 }

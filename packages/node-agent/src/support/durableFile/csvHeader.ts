@@ -2,14 +2,14 @@
 import { ok, type Result } from '@hedgerow/core';
 import type { Options } from 'csv-parse';
 import { parse } from 'csv-parse/sync';
-import { escapeInvisible, listed } from '../text.ts';
+import { escapeInvisible, formatList } from '../text.ts';
 import { badFile, type Columns, type Field, fields } from './rows.ts';
 
 const delimiters = [',', ';', '\t', '|'];
 /** The header must be among this many first lines. */
-const headerLines = 50;
+const maxHeaderLines = 50;
 /** Only this many characters of a line are searched for titles. */
-const headerLength = 16 * 1024;
+const maxHeaderLength = 16 * 1024;
 
 /** The parser's options for the files that spreadsheets save. */
 export const dialect: Pick<
@@ -27,7 +27,7 @@ export interface Header {
   readonly delimiter: string;
   readonly titles: readonly string[];
   /** The position of each field among the titles, or -1. */
-  readonly at: Readonly<Record<Field, number>>;
+  readonly indexes: Readonly<Record<Field, number>>;
   readonly row: number;
   /** The position of the line in the file, in bytes. */
   readonly offset: number;
@@ -36,35 +36,38 @@ export interface Header {
 /** Finds the first line of `start` that has the name, the address and every chosen column. Code: `bad-file`. */
 export function findHeader(start: string, columns: Columns): Result<Header> {
   const needed = fields.filter((each) => each === 'name' || each === 'address' || columns[each]);
-  const lacking = ({ at }: Header): Field[] => needed.filter((field) => at[field] < 0);
+  const missingFields = ({ indexes }: Header): Field[] =>
+    needed.filter((field) => indexes[field] < 0);
   const others: Header[] = [];
   for (const header of candidates(start, columns)) {
-    if (lacking(header).length === 0) return checkUnique(header, columns);
+    if (missingFields(header).length === 0) return checkUnique(header, columns);
     if (header.titles.length > 1) others.push(header);
   }
   if (/^[^\n]*\.(csv|json)$/i.test(start))
     return badFile('this looks like its path. Pass its content instead');
   const [best] = others.sort(
-    (a, b) => lacking(a).length - lacking(b).length || titled(b).length - titled(a).length,
+    (a, b) =>
+      missingFields(a).length - missingFields(b).length ||
+      nonEmptyTitles(b).length - nonEmptyTitles(a).length,
   );
   if (best === undefined || best.titles.some(isLikeAddress))
     return badFile(
       'it is neither JSON nor CSV with the columns "name" and "address". Add a first row that names the columns, such as: name,address',
     );
-  const wanted = lacking(best).map((field) => quoted(columns[field] ?? field));
+  const missingTitles = missingFields(best).map((field) => quoted(columns[field] ?? field));
   return badFile(
-    `it has no column ${wanted.join(' or ')}. Row ${best.row} has the columns ${listed(titled(best).map(quoted), 64)}. Choose the one for the ${lacking(best).join(' and the ')} with \`columns\``,
+    `it has no column ${missingTitles.join(' or ')}. Row ${best.row} has the columns ${formatList(nonEmptyTitles(best).map(quoted), 64)}. Choose the one for the ${missingFields(best).join(' and the ')} with \`columns\``,
   );
 }
 
 function* candidates(start: string, columns: Columns): Generator<Header> {
   let offset = 0;
-  for (const [index, line] of start.split(/(?<=\n|\r(?!\n))/, headerLines).entries()) {
+  for (const [index, line] of start.split(/(?<=\n|\r(?!\n))/, maxHeaderLines).entries()) {
     for (const delimiter of delimiters) {
       const options = { ...dialect, delimiter, skip_records_with_error: true };
-      const [titles = []] = parse(line.slice(0, headerLength), options);
+      const [titles = []] = parse(line.slice(0, maxHeaderLength), options);
       const found = fields.map((field) => [field, positionsOf(field, titles, columns)[0] ?? -1]);
-      yield { delimiter, titles, at: Object.fromEntries(found), row: index + 1, offset };
+      yield { delimiter, titles, indexes: Object.fromEntries(found), row: index + 1, offset };
     }
     offset += Buffer.byteLength(line);
   }
@@ -74,22 +77,24 @@ function* candidates(start: string, columns: Columns): Generator<Header> {
 function positionsOf(field: Field, titles: readonly string[], columns: Columns): number[] {
   const chosen = columns[field];
   if (chosen === '') return [];
-  const taken = Object.values(columns).map((title) => normalizeTitle(title ?? ''));
+  const chosenTitles = Object.values(columns).map((title) => normalizeTitle(title ?? ''));
   const matches = (title: string): boolean =>
     chosen === undefined
-      ? fieldOf(title) === normalizeTitle(field) && !taken.includes(normalizeTitle(title))
+      ? fieldOf(title) === normalizeTitle(field) && !chosenTitles.includes(normalizeTitle(title))
       : normalizeTitle(title) === normalizeTitle(chosen);
   return titles.flatMap((title, at) => (matches(title) ? at : []));
 }
 
 function checkUnique(header: Header, columns: Columns): Result<Header> {
-  const twice = fields.find((field) => positionsOf(field, header.titles, columns).length > 1);
-  return twice ? badFile(`the header has two columns for the ${twice}. Rename one`) : ok(header);
+  const duplicate = fields.find((field) => positionsOf(field, header.titles, columns).length > 1);
+  return duplicate
+    ? badFile(`the header has two columns for the ${duplicate}. Rename one`)
+    : ok(header);
 }
 
 /** True if the cells repeat the header. */
-export function isHeader({ titles, at }: Header, cells: readonly string[]): boolean {
-  return [at.name, at.address].every(
+export function isHeader({ titles, indexes }: Header, cells: readonly string[]): boolean {
+  return [indexes.name, indexes.address].every(
     (each) => fieldOf(cells[each] ?? '') === fieldOf(titles[each] ?? ''),
   );
 }
@@ -103,7 +108,7 @@ function fieldOf(title: string): string {
   return word === 'ip' || word === 'ipaddress' ? 'address' : word;
 }
 
-function titled({ titles }: Header): string[] {
+function nonEmptyTitles({ titles }: Header): string[] {
   return titles.filter((title) => title !== '');
 }
 

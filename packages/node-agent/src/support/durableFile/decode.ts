@@ -27,17 +27,17 @@ export function decodeFile(data: string | Uint8Array, encoding?: string): Result
     return badFile('it is a workbook or archive. Save it as CSV');
   if (trimBytes(bytes).length === 0) return badFile('it is empty');
   // Refuse a literal U+FFFD, which marks bytes that could not be decoded. Exports write that character as an escape.
-  const damage = bytes.indexOf('\ufffd');
-  if (damage < 0) return ok(bytes);
+  const invalidOffset = bytes.indexOf('\ufffd');
+  if (invalidOffset < 0) return ok(bytes);
   return badFile(
-    `line ${lineAt(bytes, damage)} is not valid ${encoding ?? 'UTF-8'}. Save the file as UTF-8, or name its \`encoding\`, such as windows-1252`,
+    `line ${lineAt(bytes, invalidOffset)} is not valid ${encoding ?? 'UTF-8'}. Save the file as UTF-8, or name its \`encoding\`, such as windows-1252`,
   );
 }
 
 function decodeBytes(bytes: Uint8Array, encoding: string = 'utf-8'): Result<Buffer> {
-  let named: TextDecoder;
+  let decoder: TextDecoder;
   try {
-    named = new TextDecoder(encoding);
+    decoder = new TextDecoder(encoding);
   } catch {
     return refuse(
       'bad-option',
@@ -47,7 +47,7 @@ function decodeBytes(bytes: Uint8Array, encoding: string = 'utf-8'): Result<Buff
   const unicode = unicodeEncodingOf(bytes);
   // Copy the bytes, because the caller may reuse its buffer while the import runs.
   if (unicode === 'utf-8' && isUtf8(bytes)) return ok(Buffer.from(bytes));
-  return ok(toUtf8(bytes, bytes.includes(0) ? new TextDecoder(unicode) : named));
+  return ok(toUtf8(bytes, bytes.includes(0) ? new TextDecoder(unicode) : decoder));
 }
 
 function toUtf8(bytes: Uint8Array, decoder: TextDecoder): Buffer {

@@ -3,7 +3,7 @@ import { maxNames, maxValueBytes } from '@hedgerow/core/internal/nameLog';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { maxAddressListBytes } from '../inputFile.ts';
-import { cellOf, nameOfCell } from './cells.ts';
+import { decodeNameCell, encodeNameCell } from './cells.ts';
 import { formatFile, parseFile } from './durableFile.ts';
 
 const awkward = [...'\'",;\t|\r\n\0\\ =#1a\u202e\ufeff\ufffd\u00a0\u0085\u{e0041}é', 'name', '\\n'];
@@ -35,12 +35,12 @@ test.each(['json', 'csv'] as const)(
 
 test.each(['=1+1', '+q2V/9k=', '-x', '@a', '007', '1e5', '1/2', 'TRUE', 'SEPT2', 'Mar-1', "'a"])(
   'the CSV export escapes the name %s, so that a spreadsheet reads it as text',
-  (name) => expect(cellOf(name)).toBe(`'${name}`),
+  (name) => expect(encodeNameCell(name)).toBe(`'${name}`),
 );
 
 test('ordinary names are exported, and hand-typed cells imported, without changes', () => {
-  for (const name of ['laptop-1', 'büro', 'q2V/9k=']) expect(cellOf(name)).toBe(name);
-  for (const cell of ["'t Hooft", '"big"', '007']) expect(nameOfCell(cell)).toBe(cell);
+  for (const name of ['laptop-1', 'büro', 'q2V/9k=']) expect(encodeNameCell(name)).toBe(name);
+  for (const cell of ["'t Hooft", '"big"', '007']) expect(decodeNameCell(cell)).toBe(cell);
 });
 
 test.each([

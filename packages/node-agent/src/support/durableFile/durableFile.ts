@@ -2,7 +2,7 @@
 import { isAscii } from 'node:buffer';
 import { ok, type Result } from '@hedgerow/core';
 import { maxAddressListBytes } from '../inputFile.ts';
-import { eachInTurns, inTurns, nextTurn } from '../turns.ts';
+import { eachInTurns, nextTurn, runInTurns } from '../turns.ts';
 import { formatCsv, parseCsv } from './csv.ts';
 import { findHeader } from './csvHeader.ts';
 import { decodeFile } from './decode.ts';
@@ -10,14 +10,14 @@ import { formatJson, notAList, parseJson } from './json.ts';
 import { maxRowBytes, RowList } from './rowList.ts';
 import type { Columns, NumberedRow, Row } from './rows.ts';
 
-interface Reading {
+interface ParseOptions {
   readonly columns?: Columns | undefined;
   /** The most addresses that the file may have. */
   readonly capacity?: number;
 }
 
 /** Characters per piece of an export. Joining one piece per row would stall the event loop. */
-const pieceLength = 65_536;
+const chunkLength = 65_536;
 
 /**
  * Returns the text of a file, or undefined if it would be too large to import. Its only control characters are line feeds,
@@ -31,7 +31,7 @@ export async function formatFile(
   let pending = '';
   await eachInTurns(format === 'csv' ? formatCsv(rows) : formatJson(rows), (text) => {
     pending += text;
-    if (pending.length < pieceLength) return;
+    if (pending.length < chunkLength) return;
     pieces.push(Buffer.from(pending));
     pending = '';
   });
@@ -47,7 +47,7 @@ export async function formatFile(
 export async function parseFile(
   data: string | Uint8Array,
   encoding?: string,
-  { columns = {}, capacity = Number.POSITIVE_INFINITY }: Reading = {},
+  { columns = {}, capacity = Number.POSITIVE_INFINITY }: ParseOptions = {},
 ): Promise<Result<readonly NumberedRow[]>> {
   const bytes = decodeFile(data, encoding);
   if (!bytes.ok) return bytes;
@@ -60,9 +60,9 @@ export async function parseFile(
 async function parseInto(list: RowList, bytes: Buffer, columns: Columns): Promise<Result<void>> {
   const start = bytes.toString('utf8', 0, maxRowBytes);
   if (/^\s*{/.test(start)) return notAList;
-  if (/^\s*\[/.test(start)) return inTurns(parseJson(bytes, columns, list));
+  if (/^\s*\[/.test(start)) return runInTurns(parseJson(bytes, columns, list));
   const header = findHeader(start, columns);
   if (header.ok) return parseCsv(bytes, header.value, list);
   // If the file is not CSV but has a JSON list below other text, report the JSON parser's error instead.
-  return /^\[\s*({|$)/m.test(start) ? inTurns(parseJson(bytes, columns, list)) : header;
+  return /^\[\s*({|$)/m.test(start) ? runInTurns(parseJson(bytes, columns, list)) : header;
 }

@@ -30,15 +30,15 @@ export function* formatJson(rows: readonly Row[]): Generator<string> {
 
 /** Adds the entries to `list`, and ignores their other fields. Codes: `bad-file`, `limit`. */
 export function* parseJson(bytes: Buffer, columns: Columns, list: RowList): Steps<Result<void>> {
-  const unseen = new Set(Object.values(columns).flatMap((title) => title || []));
+  const missingColumns = new Set(Object.values(columns).flatMap((title) => title || []));
   let row = 0;
   try {
     for (const item of jsonItems(bytes, '[]')) {
       row += 1;
       if (item.length > maxRowBytes) return rowTooLarge(row);
       const entry = new Map(Object.entries(JSON.parse(item.toString()) ?? {}));
-      for (const title of entry.keys()) unseen.delete(title);
-      const rounding = roundingIn(item, columns.value ?? 'value');
+      for (const title of entry.keys()) missingColumns.delete(title);
+      const rounding = findRoundingProblem(item, columns.value ?? 'value');
       if (rounding) return badFile(`the value in entry ${row} ${rounding}`);
       const added = addEntry(entry, row, columns, list);
       if (!added.ok) return added;
@@ -49,14 +49,14 @@ export function* parseJson(bytes: Buffer, columns: Columns, list: RowList): Step
     const where = row === 0 ? 'it' : `entry ${row}`;
     return badFile(`${where} is not valid JSON (${escapeInvisible(error.message)})`);
   }
-  const [missing] = row === 0 ? [] : unseen;
+  const [missing] = row === 0 ? [] : missingColumns;
   return missing
     ? badFile(`no entry has the field "${missing}". Correct \`columns\``)
     : ok(undefined);
 }
 
 /** Checks the numbers in one field of a valid entry. Those in ignored fields may be of any length. */
-function roundingIn(item: Buffer, title: string): string | undefined {
+function findRoundingProblem(item: Buffer, title: string): string | undefined {
   const text = item.toString();
   if (!text.startsWith('{') || roundingProblem(text) === undefined) return undefined;
   for (const member of jsonItems(item, '{}')) {
@@ -80,9 +80,12 @@ function addEntry(
   if (!Array.isArray(poolDefinitions) || poolDefinitions.some((each) => typeof each !== 'string'))
     return badFile(`entry ${row} needs a list of strings as "poolDefinitions"`);
   const texts = { name: name ?? '', address, pool: pool ?? '' };
-  const wrong = (['name', 'address', 'pool'] as const).find(
+  const invalidField = (['name', 'address', 'pool'] as const).find(
     (key) => typeof texts[key] !== 'string',
   );
-  if (wrong === undefined) return list.add({ ...(texts as Row), row, poolDefinitions }, value);
-  return badFile(`entry ${row} needs a string as "${columns[wrong] ?? wrong}", as in ${example}`);
+  if (invalidField === undefined)
+    return list.add({ ...(texts as Row), row, poolDefinitions }, value);
+  return badFile(
+    `entry ${row} needs a string as "${columns[invalidField] ?? invalidField}", as in ${example}`,
+  );
 }

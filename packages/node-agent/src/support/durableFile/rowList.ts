@@ -38,24 +38,26 @@ export class RowList {
       );
     const encoded = value === undefined ? ok(undefined) : encodeValue(value);
     if (!encoded.ok) return badFile(`row ${row}: ${encoded.error.message.replace(/\.$/, '')}`);
-    const unseen = this.#addDefinitions(poolDefinitions);
+    const newDefinitions = this.#addDefinitions(poolDefinitions);
     if (this.#definitions.size > maxDefinitions)
       return badFile(
         `it has more than ${maxDefinitions} pool definitions. Import one export at a time`,
       );
     const added = { row, name, address, pool, value: encoded.value };
-    this.rows.push(unseen.length > 0 ? { ...added, poolDefinitions: unseen } : added);
+    this.rows.push(
+      newDefinitions.length > 0 ? { ...added, poolDefinitions: newDefinitions } : added,
+    );
     return ok(undefined);
   }
 
   /** Returns the definitions that no earlier row had. */
   #addDefinitions(definitions: readonly string[]): readonly string[] {
-    const unseen: string[] = [];
+    const newDefinitions: string[] = [];
     for (const definition of definitions) {
-      if (!this.#definitions.has(definition)) unseen.push(definition);
+      if (!this.#definitions.has(definition)) newDefinitions.push(definition);
       this.#definitions.add(definition);
     }
-    return unseen;
+    return newDefinitions;
   }
 }
 

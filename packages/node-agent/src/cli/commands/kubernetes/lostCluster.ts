@@ -27,7 +27,7 @@ import {
   writeRoster,
 } from '../../../integrations/nodeLifecycle/index.ts';
 import { checkUnused } from '../../../store/index.ts';
-import { listed } from '../../../support/text.ts';
+import { formatList } from '../../../support/text.ts';
 import { localMembership } from '../join.ts';
 import { replaceCluster } from './founding.ts';
 import { sponsorAddresses } from './restored.ts';
@@ -191,7 +191,7 @@ export async function checkKnowsRoster({
   if (names.length === 0) return ok(undefined);
   return refuse(
     'not-ready',
-    `The join token is not renewed, because this node has not reached ${listed(names)}, which joined in its absence. Repair the network, or delete the Nodes of destroyed machines.`,
+    `The join token is not renewed, because this node has not reached ${formatList(names)}, which joined in its absence. Repair the network, or delete the Nodes of destroyed machines.`,
   );
 }
 

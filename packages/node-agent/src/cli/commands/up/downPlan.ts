@@ -2,7 +2,7 @@
 import { join } from 'node:path';
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { defaultRunDir } from '@hedgerow/core/claims';
-import { listed, plural } from '../../../support/text.ts';
+import { formatList, plural } from '../../../support/text.ts';
 import { defaultStateDir } from '../../config/places.ts';
 import { isPluginNeeded } from '../../system/cni.ts';
 import { type Host, hasService, type Member, systemctl } from '../../system/host.ts';
@@ -76,7 +76,7 @@ function checkNoContainers(names: readonly string[]): Result<void> {
   if (names.length === 0) return ok(undefined);
   return refuse(
     'in-use',
-    `Containers on this host still have addresses: ${listed(names)}. Remove them, and repeat "hedgerow down". "hedgerow addr ls" lists them.`,
+    `Containers on this host still have addresses: ${formatList(names)}. Remove them, and repeat "hedgerow down". "hedgerow addr ls" lists them.`,
   );
 }
 
@@ -85,7 +85,7 @@ function checkDetached({ attached }: DownFacts): Result<void> {
   if (attached.length === 0) return ok(undefined);
   const lines = attached.map(
     ({ program, names }) =>
-      `  ${listed(names)}: run "${program} rm NAME", or keep one with "${program} network disconnect ${networkName} NAME"`,
+      `  ${formatList(names)}: run "${program} rm NAME", or keep one with "${program} network disconnect ${networkName} NAME"`,
   );
   const reason = `Stopped containers still use the network ${networkName}, and could not start without it:`;
   return refuse(

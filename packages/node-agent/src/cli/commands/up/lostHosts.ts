@@ -1,6 +1,6 @@
 /** Tells the user of `up` how to remove the hosts that do not answer. */
-import { followsFromOutage } from '../../../support/outage.ts';
-import { listed, nameOrId } from '../../../support/text.ts';
+import { isCausedByOutage } from '../../../support/outage.ts';
+import { formatList, nameOrId } from '../../../support/text.ts';
 import { outageActions } from '../../../wording/outageSteps.ts';
 import { commandOf, namesakeNotes } from '../../../wording/removals.ts';
 import type { Diagnosis } from '../../doctor/diagnose.ts';
@@ -23,7 +23,7 @@ export async function lostHostAdvice(
   const place = steps[0]?.runOn === undefined ? 'here' : `on ${steps[0].runOn}`;
   const isForced = steps.some(({ action }) => action === 'force-forget');
   const lines = [
-    `\nNo answer from ${listed(unreachable.map(nameOrId))}. A host that will return needs no command. If it is on, run "hedgerow doctor".`,
+    `\nNo answer from ${formatList(unreachable.map(nameOrId))}. A host that will return needs no command. If it is on, run "hedgerow doctor".`,
     ...namesakeNotes(roster),
     ...(isForced && !isKeyStored ? [keyNeededAdvice, keyLostAdvice()] : []),
     `To replace a dead host, make sure that it stays off, or its addresses can be duplicated. Then run ${place}:`,
@@ -45,5 +45,5 @@ export function withoutLostHosts({ problems, findings: all, recovery }: Diagnosi
 function isAboutLostHost(finding: Diagnosed): boolean {
   const { code, cause } = finding;
   if (code === 'peer' && cause === 'unreachable') return true;
-  return code === 'space-unreachable' || followsFromOutage(finding);
+  return code === 'space-unreachable' || isCausedByOutage(finding);
 }

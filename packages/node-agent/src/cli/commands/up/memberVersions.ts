@@ -4,7 +4,7 @@
  */
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { callAgent } from '../../../api/index.ts';
-import { listed, nameOrId } from '../../../support/text.ts';
+import { formatList, nameOrId } from '../../../support/text.ts';
 
 const requirementText = 'The encrypted tunnel needs this version of Hedgerow on every host';
 
@@ -26,11 +26,11 @@ export async function checkMembersCanEncrypt(runDir: string): Promise<Result<voi
   if (outdatedMembers.length > 0)
     return refuse(
       'too-old',
-      `${requirementText}. Upgrade ${listed(outdatedMembers)}, then repeat this command. Nothing was changed.`,
+      `${requirementText}. Upgrade ${formatList(outdatedMembers)}, then repeat this command. Nothing was changed.`,
     );
   if (silentMembers.length === 0) return ok(undefined);
   return refuse(
     'version-unknown',
-    `${requirementText}, and ${listed(silentMembers)} did not answer. Start an upgraded agent there, then repeat this command. For a host that is permanently off, "hedgerow up" prints the command that removes it. Nothing was changed.`,
+    `${requirementText}, and ${formatList(silentMembers)} did not answer. Start an upgraded agent there, then repeat this command. For a host that is permanently off, "hedgerow up" prints the command that removes it. Nothing was changed.`,
   );
 }

@@ -7,10 +7,10 @@ import { wouldStartDocker } from '../../../integrations/docker/connection.ts';
 import { callEngine } from '../../../integrations/docker/engine.ts';
 import { defaultEngineSocket } from '../../../integrations/docker/places.ts';
 import { mkdirDurably, removeDurably, symlinkDurably } from '../../../support/disk.ts';
-import { namesIn, textOrEmpty } from '../../../support/files.ts';
+import { listDirectory, textOrEmpty } from '../../../support/files.ts';
 import { readInputText } from '../../../support/inputFile.ts';
 import { runProgram } from '../../../support/programs.ts';
-import { answers } from '../../../support/sockets.ts';
+import { isSocketListening } from '../../../support/sockets.ts';
 import { readFileConfig } from '../../config/load.ts';
 import { installFile } from '../../placeFile.ts';
 import { type Content, type Host, searchPath } from '../../system/host.ts';
@@ -33,10 +33,10 @@ export function realHost(caller: CallerContext, timeout: string, programTimeoutM
     isInstalled: (program) =>
       searchPath.split(':').some((directory) => existsSync(join(directory, program))),
     programPath: bundledProgramPath,
-    isListening: answers,
+    isListening: isSocketListening,
     containerAddresses: async () => (await scanAddresses()).addresses.map(({ address }) => address),
     exists: existsSync,
-    list: namesIn,
+    list: listDirectory,
     read: textOrEmpty,
     contentAt,
     readConfig: (path) => readFileConfig(path, false),

@@ -19,7 +19,7 @@ import {
 } from '../../../store/index.ts';
 import { mkdirDurably, removeDurably, renameDurably } from '../../../support/disk.ts';
 import { probeNetwork, tunnelNetwork } from '../../../support/holderNames.ts';
-import { answers } from '../../../support/sockets.ts';
+import { isSocketListening } from '../../../support/sockets.ts';
 import { type OnWait, retryAcrossRestart } from '../../ask.ts';
 import { type Config, parseDuration } from '../../config/index.ts';
 import { withDockerNames } from '../../dockerNames.ts';
@@ -61,7 +61,7 @@ export function realNode(
     hasState: () => !checkUnused(state).ok,
     hasRunSinceBoot: () => earlierCluster(run) !== undefined,
     lastCluster: () => earlierCluster(run) || undefined,
-    isRunning: () => answers(apiSocketPath(run)),
+    isRunning: () => isSocketListening(apiSocketPath(run)),
     async agentVersion() {
       const status = await callAgent(run, 'GET /v1/status');
       return status.ok ? status.value.version : undefined;

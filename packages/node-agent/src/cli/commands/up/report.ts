@@ -11,8 +11,8 @@ import {
   scriptFile,
   scriptState,
 } from '../../../host/network/index.ts';
-import { followsFromOutage, isUnanswered } from '../../../support/outage.ts';
-import { listed, nameOrId, plural } from '../../../support/text.ts';
+import { isCausedByOutage, isUnanswered } from '../../../support/outage.ts';
+import { formatList, nameOrId, plural } from '../../../support/text.ts';
 import { alreadyPrinted, printResult } from '../../answer.ts';
 import { retryAcrossRestart, waitFor } from '../../ask.ts';
 import type { Diagnosis } from '../../doctor/diagnose.ts';
@@ -142,14 +142,14 @@ export async function explainFailure(
   const { status, unreachable } = roster.value;
   const cause =
     lines.length > 0 && waitsOnlyForHosts(status)
-      ? `This host is not ready. Start ${listed(unreachable.map(nameOrId))}, then repeat this command.`
+      ? `This host is not ready. Start ${formatList(unreachable.map(nameOrId))}, then repeat this command.`
       : message;
   return refuse(code, [cause, ...lines].join('\n'));
 }
 
 function waitsOnlyForHosts({ state, alarms, waiting }: Status): boolean {
   if (state !== 'joining' || alarms.length > 0) return false;
-  return waiting.every((each) => isUnanswered(each) || followsFromOutage(each));
+  return waiting.every((each) => isUnanswered(each) || isCausedByOutage(each));
 }
 
 /** The findings of `diagnosis`. Empty if the lines about lost hosts cover them all. */
@@ -193,7 +193,7 @@ function clusterText(
   const others = members
     .filter(({ member }) => member !== status.member)
     .map((each) => `${nameOrId(each)}${unreachable.includes(each) ? ' (unreachable)' : ''}`);
-  const hosts = listed([`${nameOrId(status)} (this host)`, ...others]);
+  const hosts = formatList([`${nameOrId(status)} (this host)`, ...others]);
   const cluster = `${shortClusterId(status.network)}. Hosts: ${hosts}.`;
   if (outcome === 'joined') return `This host joined the cluster ${cluster}`;
   if (outcome === 'remained') return `This host was already a member of the cluster ${cluster}`;

@@ -3,7 +3,7 @@
  * as a port or an interface, so the prediction can be uncertain.
  */
 import { covers, overlaps, type Prefix, parsePrefix, prefixOf } from '@hedgerow/core/address';
-import { withLength } from '../../../support/addresses.ts';
+import { withPrefixLength } from '../../../support/addresses.ts';
 
 /**
  * Whether a firewall condition holds for all, none or some of the packets that open a connection between containers.
@@ -93,7 +93,7 @@ function outcomesOf(
 /** Evaluates a condition for packets whose source and destination are both in the pool. */
 export function evaluateCondition(condition: Condition, pool: Prefix): Match {
   if (typeof condition === 'string') return condition;
-  const parsed = condition.prefixes.map(withLength).map(parsePrefix);
+  const parsed = condition.prefixes.map(withPrefixLength).map(parsePrefix);
   if (parsed.some((one) => one.ok && covers(one.value, pool))) return negated('yes', condition.not);
   if (parsed.some((one) => !one.ok || overlaps(one.value, pool))) return 'maybe';
   return negated('no', condition.not);
@@ -116,7 +116,7 @@ export function interfaceMatch(name: string, isNegated: boolean): Match {
 
 /** Returns true if a rule drops packets for this address or its network, and spares other outside addresses. */
 export function dropsAddress(chain: ForwardChain, address: string): boolean {
-  const target = prefixOf(withLength(address));
+  const target = prefixOf(withPrefixLength(address));
   if (!chain.families.includes(target.family)) return false;
   const mentionsTarget = (condition: Condition): boolean =>
     evaluateCondition(condition, target) === 'yes' &&

@@ -5,7 +5,7 @@
 import { must, ok, type Result } from '@hedgerow/core';
 import { covers, prefixOf } from '@hedgerow/core/address';
 import type { Pool } from '@hedgerow/core/pool';
-import { familyOf, withLength } from '../../../support/addresses.ts';
+import { familyOf, withPrefixLength } from '../../../support/addresses.ts';
 import { waitFor } from '../../ask.ts';
 import type { Facts } from '../facts.ts';
 import { device as ownDevice } from './attach.ts';
@@ -69,7 +69,7 @@ function chooseTargets(
   pools: Facts['pools'],
 ): Peer {
   const poolOf = (address: string): Pool | undefined =>
-    pools.find(({ prefix }) => covers(prefixOf(prefix), prefixOf(withLength(address))));
+    pools.find(({ prefix }) => covers(prefixOf(prefix), prefixOf(withPrefixLength(address))));
   const sourcePool = poolOf(source);
   const isInSourcePool = (address: string): boolean => poolOf(address) === sourcePool;
   const isOpen = (address: string): boolean =>

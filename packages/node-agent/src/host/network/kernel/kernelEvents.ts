@@ -1,7 +1,7 @@
 /** Reports changes to the host's network configuration. The static plugin listens for them: see packages/cni/native/events.c. */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { Socket } from 'node:net';
-import { ownPlugin } from '../../../support/ownPlugin.ts';
+import { bundledPluginPath } from '../../../support/ownPlugin.ts';
 
 /**
  * What a kernel event affects: `routing` is main-table routes and forwarding settings, and `firewall` is nftables and
@@ -25,7 +25,7 @@ const tempFailExitCode = 75;
  */
 export function watchKernelEvents(
   onChange: (scope?: ChangeScope) => void,
-  plugin: string | undefined = ownPlugin,
+  plugin: string | undefined = bundledPluginPath,
 ): { stop(): void } {
   let program = plugin;
   let listener: ChildProcess | undefined;

@@ -4,7 +4,7 @@ import { contains, covers, type Prefix, prefixOf } from '@hedgerow/core/address'
 import { bookPool, gatewayOf } from '@hedgerow/core/book';
 import type { Pool } from '@hedgerow/core/pool';
 import { validAddresses } from '../../../support/addresses.ts';
-import { namesIn } from '../../../support/files.ts';
+import { listDirectory } from '../../../support/files.ts';
 import { mayBePodBridge } from './desired.ts';
 import type { HostNetwork } from './networks.ts';
 
@@ -22,6 +22,6 @@ export function isBlockBridge(
   if (pool.subnet !== 'block' || !mayBePodBridge(network)) return false;
   if (!covers(prefixOf(pool.prefix), prefix) || !isOpen(pool.name, prefix)) return false;
   if (gatewayOf(bookPool(pool), prefix)?.value !== address.value) return false;
-  const leases = namesIn(leaseDir).flatMap((name) => namesIn(join(leaseDir, name)));
+  const leases = listDirectory(leaseDir).flatMap((name) => listDirectory(join(leaseDir, name)));
   return !validAddresses(leases).some((lease) => contains(prefix, lease));
 }
