@@ -9,7 +9,7 @@ import {
   tellForget,
 } from '@hedgerow/core/testing';
 import { observationIntervalMs } from '../../packages/node-agent/src/agent/forgetting/unattended.ts';
-import { policyOf } from '../../packages/node-agent/src/testing/forgetAfter.ts';
+import { createForgetPolicy } from '../../packages/node-agent/src/testing/forgetAfter.ts';
 
 const minute = 60_000;
 const roundMs = 10 * minute;
@@ -107,7 +107,7 @@ function probe(cluster: Cluster, nodes: readonly SimNode[]): void {
 /** What an agent with `--forget-after` does, for as long as this one runs. */
 function forgetAfter(node: SimNode): void {
   const { cluster } = node;
-  const dueMembers = policyOf(node, afterMs);
+  const dueMembers = createForgetPolicy(node, afterMs);
   const observe = (): void => {
     if (!node.isUp) return;
     for (const member of dueMembers()) {

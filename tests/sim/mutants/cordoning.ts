@@ -1,6 +1,6 @@
 // Situations for the mutants of cordons. Each returns what went wrong, or undefined.
 import type { Cluster, SimNode } from '@hedgerow/core/testing';
-import { weakenedByCordon } from '../../../packages/node-agent/src/testing/drains/checkers.ts';
+import { checkCordonGuardians } from '../../../packages/node-agent/src/testing/drains/checkers.ts';
 import { managerOf } from '../../../packages/node-agent/src/testing/drains/manager.ts';
 import { drainable, guardiansOf, usesOf } from './draining.ts';
 import { at, minute, type Testing, wait } from './stage.ts';
@@ -21,7 +21,7 @@ export function firstSuccessorDies(testing: Testing): string | undefined {
   const successor = cluster.addNode();
   successor.start();
   wait(cluster, 30_000);
-  const weakened = weakenedByCordon(cluster);
+  const weakened = checkCordonGuardians(cluster);
   if (weakened !== undefined) return weakened;
   testing.bury(successor, 'die');
   wait(cluster, 5_000);
@@ -62,7 +62,7 @@ export function taintedBesideCordoned(testing: Testing): string | undefined {
   wait(cluster, 2_000);
   manager.drain(...tainted);
   wait(cluster, 2_000);
-  const weakened = weakenedByCordon(cluster);
+  const weakened = checkCordonGuardians(cluster);
   for (const node of tainted) testing.bury(node, 'die');
   manager.delete(...tainted);
   wait(cluster, 6 * minute);

@@ -3,7 +3,7 @@ import type { Cluster, ClusterOptions, SimNode } from '@hedgerow/core/testing';
 import { claimsRunDir } from '../../../packages/node-agent/src/testing/claimsRunDir.ts';
 import {
   checkDrainsComplete,
-  cooldownsTravel,
+  cooldownsFollowBlocks,
   openBlocksKept,
 } from '../../../packages/node-agent/src/testing/drains/checkers.ts';
 import { managerOf } from '../../../packages/node-agent/src/testing/drains/manager.ts';
@@ -17,7 +17,7 @@ export function drainable(
 ): Cluster {
   const cluster = new Cluster(3, size, {
     pools: [{ name: 'default', prefix: '10.96.0.0/20', blockLength: 26, subnet: 'pool' }],
-    checkers: () => [...allCheckers(), openBlocksKept(), cooldownsTravel()],
+    checkers: () => [...allCheckers(), openBlocksKept(), cooldownsFollowBlocks()],
     runDir: claimsRunDir,
     featureLevels: [5],
     ...more,

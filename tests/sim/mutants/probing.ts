@@ -1,7 +1,7 @@
 // A forgotten node whose containers answer the heir's probes, as the main mix stages it.
 import {
-  answeredStaysHeld,
   forgetRunning,
+  probedBlocksStayHeld,
   probedHoldDownMs,
 } from '../../../packages/node-agent/src/testing/probes.ts';
 import { notStaged } from './grantStage.ts';
@@ -19,7 +19,7 @@ export function probeAnswered({ simulate, action }: Testing): string | undefined
       faultEvents: [forgetRunning],
       untilMs: 6 * minute,
       checkers: () => [
-        answeredStaysHeld(),
+        probedBlocksStayHeld(),
         {
           invariant: 'answers',
           says: 'counts the answers to probes',

@@ -5,7 +5,7 @@ import { allCheckers, bury, Cluster, Random, type SimNode } from '@hedgerow/core
 import { createBaseSharer } from '../../../bench/churn/sharedBases.ts';
 import { claimsRunDir } from '../../../packages/node-agent/src/testing/claimsRunDir.ts';
 import {
-  cooldownsTravel,
+  cooldownsFollowBlocks,
   openBlocksKept,
 } from '../../../packages/node-agent/src/testing/drains/checkers.ts';
 import { managerOf } from '../../../packages/node-agent/src/testing/drains/manager.ts';
@@ -29,7 +29,7 @@ export function upgradeNodeGroup(seed: number, { nodes, rounds }: Upgrades): Clu
     checkers: () => [
       ...allCheckers().filter(({ invariant }) => checked.has(invariant)),
       openBlocksKept(),
-      cooldownsTravel(),
+      cooldownsFollowBlocks(),
       createBaseSharer(),
     ],
     checkpoints: { entries: 1_024, everyMs: 60_000 },

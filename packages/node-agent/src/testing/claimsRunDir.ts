@@ -56,10 +56,16 @@ import { DurableAddresses } from '../rundir/durable.ts';
 import { takeWaitingVm } from '../rundir/handover.ts';
 import { type BlockKeeper, createBlockKeeper } from '../rundir/keeper.ts';
 import { acceptLost, lostBlocks } from '../rundir/loss.ts';
-import { withRequest } from './requests.ts';
+import { withRequestedAddress } from './requests.ts';
 
 /** The names of the file operations that modify the file system. */
-const changes: ReadonlySet<string> = new Set(['mkdir', 'rmdir', 'rename', 'unlink', 'symlink']);
+const mutatingOperations: ReadonlySet<string> = new Set([
+  'mkdir',
+  'rmdir',
+  'rename',
+  'unlink',
+  'symlink',
+]);
 
 /** Returns the attachment of a simulated container. */
 function attachmentOf(container: string): Attachment {
@@ -97,11 +103,11 @@ function removeBelow(files: Files, path: string, kinds: readonly FileStat['kind'
 
 const root = '/run';
 const cooldownMs = 30_000;
-/** One in this many plugin calls is killed, before one of its first `operations` file operations. */
+/** One in this many plugin calls is killed, before one of its first `maxOpsBeforeKill` file operations. */
 const killOneIn = 20;
-const operations = 24;
+const maxOpsBeforeKill = 24;
 /** The agent sweeps the run directory once in this many polls. */
-const sweepEvery = 60;
+const pollsPerSweep = 60;
 
 class Killed extends Error {}
 
@@ -114,15 +120,15 @@ export class ClaimsRunDir implements RunDir {
   /** Called before each change that the agent makes to files or the block journal. Throw to kill the agent there. */
   beforeChange: () => void = () => undefined;
   /**
-   * @internal Calls `then` after a simulated scan of the host. The agent runs that scan before it opens a block, and
+   * @internal Calls `callback` after a simulated scan of the host. The agent runs that scan before it opens a block, and
    * before it reports a block as withdrawn.
    */
-  afterHostScan: (then: () => void) => void = (then) => then();
+  afterHostScan: (callback: () => void) => void = (callback) => callback();
   /** The number of plugin calls that were killed. */
   kills = 0;
   private readonly files: MemoryFiles;
   private readonly parts: RunDirParts;
-  private place: RunPlace;
+  private paths: RunPlace;
   private context!: BlockContext;
   private keeper: BlockKeeper;
   private events: RunEvent[] = [];
@@ -143,7 +149,7 @@ export class ClaimsRunDir implements RunDir {
     );
     this.files = createMemoryFiles({ nowMs: parts.wallMs });
     this.files.mkdir(root);
-    this.place = this.newPlace();
+    this.paths = this.newBootPaths();
     this.keeper = this.newKeeper();
   }
 
@@ -171,11 +177,11 @@ export class ClaimsRunDir implements RunDir {
 
   poll(): readonly RunEvent[] {
     this.isDirty = false;
-    this.layOut();
+    this.ensureLayout();
     this.keeper.poll();
     this.polls += 1;
-    if (this.polls % sweepEvery === 0)
-      sweep(this.files, this.place, { wallMs: this.parts.wallMs() });
+    if (this.polls % pollsPerSweep === 0)
+      sweep(this.files, this.paths, { wallMs: this.parts.wallMs() });
     const firstDelayed = this.events.findIndex((event) => this.delayed.has(event));
     return this.events.splice(0, firstDelayed < 0 ? this.events.length : firstDelayed);
   }
@@ -183,7 +189,7 @@ export class ClaimsRunDir implements RunDir {
   stock(pool: string, excluded: readonly Cidr[]): readonly BlockStock[] {
     return countFreeByBlock(
       this.files,
-      this.place,
+      this.paths,
       pool,
       excluded.map(prefixOf),
       this.parts.wallMs(),
@@ -193,7 +199,7 @@ export class ClaimsRunDir implements RunDir {
   agentStarted(): readonly BlockUsage[] {
     this.durable = undefined;
     this.events = [];
-    this.layOut();
+    this.ensureLayout();
     this.keeper = this.newKeeper();
     this.isDirty = true;
     return must(this.keeper.discover());
@@ -201,105 +207,113 @@ export class ClaimsRunDir implements RunDir {
 
   setPools(pools: PoolsByName): void {
     this.pools = pools;
-    for (const pool of pools.values()) publishPool(this.files, this.place, pool, cooldownMs);
+    for (const pool of pools.values()) publishPool(this.files, this.paths, pool, cooldownMs);
   }
 
   seenNames(): ReturnType<typeof listObservedNames> {
     const pools = [...this.pools.values()].filter(isClusterSticky);
-    return pools.flatMap(({ name }) => listObservedNames(this.files, this.place, name));
+    return pools.flatMap(({ name }) => listObservedNames(this.files, this.paths, name));
   }
 
   setNames(lists: Parameters<NonNullable<RunDir['setNames']>>[0]): void {
-    for (const [pool, list] of lists) writeNames(this.files, this.place, pool, list);
+    for (const [pool, list] of lists) writeNames(this.files, this.paths, pool, list);
   }
 
   /** @internal */
   vmQuestions(): ReturnType<typeof readVmQueries> {
-    return readVmQueries(this.files, this.place, this.parts.wallMs());
+    return readVmQueries(this.files, this.paths, this.parts.wallMs());
   }
 
   /** @internal */
   setVmReport(id: string, report: VmReport): void {
-    writeVmReport(this.files, this.place, id, report);
+    writeVmReport(this.files, this.paths, id, report);
   }
 
   add(
     container: string,
     pools: readonly string[],
     _nowMs?: number,
-    more?: Parameters<RunDir['add']>[3],
+    addOptions?: Parameters<RunDir['add']>[3],
   ): readonly number[] | undefined {
-    const { files, place } = this;
-    const isFollowed = pools.some((name) => isClusterSticky(this.pools.get(name)));
-    if (!more?.name?.startsWith('virt-launcher-') || !isFollowed)
-      return this.allocate(container, pools, more);
+    const { files, paths } = this;
+    const hasMovableNames = pools.some((name) => isClusterSticky(this.pools.get(name)));
+    if (!addOptions?.name?.startsWith('virt-launcher-') || !hasMovableNames)
+      return this.allocate(container, pools, addOptions);
     const attachment = attachmentOf(container);
     const id = nameKey(attachment, container);
-    writeVmQuery(files, place, {
+    writeVmQuery(files, paths, {
       id,
-      key: nameKey(attachment, more.name),
-      vm: `lab/${more.name}-`,
+      key: nameKey(attachment, addOptions.name),
+      vm: `lab/${addOptions.name}-`,
     });
-    const report = readVmReport(files, place, id);
-    more.isAsking = report === undefined;
-    if (more.isAsking && !more.isLast) return undefined;
+    const report = readVmReport(files, paths, id);
+    addOptions.isAsking = report === undefined;
+    if (addOptions.isAsking && !addOptions.isLast) return undefined;
     const addresses = this.allocate(
       container,
       pools,
-      more,
+      addOptions,
       report ?? { doubt: 'no-agent', addresses: [] },
     );
-    if (addresses !== undefined || more.isLast) removeVmQuery(files, place, id);
-    more.isAsking = more.awaited.length === 0 && !more.lacking;
+    if (addresses !== undefined || addOptions.isLast) removeVmQuery(files, paths, id);
+    addOptions.isAsking = addOptions.awaited.length === 0 && !addOptions.lacking;
     return addresses;
   }
 
   private allocate(
     container: string,
     pools: readonly string[],
-    more: Parameters<RunDir['add']>[3],
+    addOptions: Parameters<RunDir['add']>[3],
     report?: VmReport,
   ): readonly number[] | undefined {
     this.isDirty = true;
-    const plain = [...this.pools.values()]
+    const baseRequests = [...this.pools.values()]
       .filter(({ name }) => pools.includes(name))
-      .map((pool) => ({ pool: readBy(container, pool, this.files, this.place), excluded: [] }));
-    const requests = withRequest(plain, this.parts.space, more?.requested);
+      .map((pool) => ({
+        pool: poolAsPluginReads(container, pool, this.files, this.paths),
+        excluded: [],
+      }));
+    const requests = withRequestedAddress(baseRequests, this.parts.space, addOptions?.requested);
     if (requests === undefined) return undefined;
     const isRepeated = this.held(container).length > 0;
     const call = (files: Files): ReturnType<typeof attach> =>
       attach(
         {
           files,
-          place: this.place,
+          place: this.paths,
           attachment: attachmentOf(container),
           netns: `/run/netns/${container}`,
-          newAdd: () => this.hex() + this.hex(),
+          newAdd: () => this.randomHex() + this.randomHex(),
           wallMs: this.parts.wallMs,
-          ...(more?.name === undefined ? {} : { stickyName: more.name, isVm: true }),
-          ...(more?.name?.startsWith('virt-launcher-') && { pod: `lab/${more.name}-bbbbb` }),
+          ...(addOptions?.name === undefined ? {} : { stickyName: addOptions.name, isVm: true }),
+          ...(addOptions?.name?.startsWith('virt-launcher-') && {
+            pod: `lab/${addOptions.name}-bbbbb`,
+          }),
           guest: report && { ...report, skipped: [] },
-          onlyBlocks: more?.onlyBlocks?.map(prefixOf),
-          takesFollowed: more?.isLast ?? true,
+          onlyBlocks: addOptions?.onlyBlocks?.map(prefixOf),
+          takesFollowed: addOptions?.isLast ?? true,
           waitForSpace: ({ pool, requested }) => {
             const prefix = requested && `${formatAddress(requested)}/${bitsOf(requested.family)}`;
             const blockRequest = prefix && { pool: pool.name, requested: prefix };
             if (blockRequest)
-              more?.awaited.push({ ...blockRequest, ...takeWaitingVm(this.context, blockRequest) });
-            else if (more) more.lacking = pool.name;
+              addOptions?.awaited.push({
+                ...blockRequest,
+                ...takeWaitingVm(this.context, blockRequest),
+              });
+            else if (addOptions) addOptions.lacking = pool.name;
             return false;
           },
         },
         requests,
       );
-    let done = this.killable(call);
+    let result = this.runWithRandomKill(call);
     // The killed ADD had already allocated, so the runtime sends a DEL and starts again.
-    if (!done.ok && done.error.code === 'held' && !isRepeated) {
-      detach(this.files, this.place, attachmentOf(container));
-      done = call(this.files);
+    if (!result.ok && result.error.code === 'held' && !isRepeated) {
+      detach(this.files, this.paths, attachmentOf(container));
+      result = call(this.files);
     }
-    if (!done.ok) return undefined;
-    return done.value.map(({ pool, address }) =>
+    if (!result.ok) return undefined;
+    return result.value.map(({ pool, address }) =>
       this.parts.space.numberOf(pool, formatAddress(address)),
     );
   }
@@ -307,17 +321,19 @@ export class ClaimsRunDir implements RunDir {
   del(container: string): readonly number[] {
     this.isDirty = true;
     const held = this.held(container);
-    this.killable((files): FileError => detach(files, this.place, attachmentOf(container)));
+    this.runWithRandomKill(
+      (files): FileError => detach(files, this.paths, attachmentOf(container)),
+    );
     return held;
   }
 
   held(container: string): readonly number[] {
-    const { files, place, parts } = this;
+    const { files, paths, parts } = this;
     const { space } = parts;
     const attachment = attachmentOf(container);
-    const claims = claimsOf(files, place, attachment);
+    const claims = claimsOf(files, paths, attachment);
     if (typeof claims === 'string') return [];
-    const held = heldBy({ files, place, attachment }, claims);
+    const held = heldBy({ files, place: paths, attachment }, claims);
     // Include the pools of the claims, because a rolled-back agent may not know all of them.
     const pools = new Set([...this.pools.keys(), ...held.map(({ pool }) => pool)]);
     return [...pools].flatMap((name) =>
@@ -330,7 +346,7 @@ export class ClaimsRunDir implements RunDir {
   /** Empties the run directory and changes the boot id. The block journal survives, but belongs to the old boot. */
   reboot(): void {
     this.wipe();
-    this.place = this.newPlace();
+    this.paths = this.newBootPaths();
   }
 
   wipe(): void {
@@ -391,7 +407,7 @@ export class ClaimsRunDir implements RunDir {
 
   /** @internal Claims a free address for a durable name. */
   claimDurable(key: string, name: string): DurableBinding | undefined {
-    const { files, place } = this;
+    const { files, paths } = this;
     const pool = this.pools.get(name);
     if (pool === undefined) return undefined;
     const attachment = {
@@ -401,24 +417,26 @@ export class ClaimsRunDir implements RunDir {
     };
     const context = {
       files,
-      place,
+      place: paths,
       attachment,
       netns: '',
-      newAdd: () => this.hex() + this.hex(),
+      newAdd: () => this.randomHex() + this.randomHex(),
       wallMs: this.parts.wallMs,
       waitForSpace: () => false,
     };
-    const done = attach(context, [{ pool: readBy('', pool, files, place), excluded: [] }]);
-    const [held] = done.ok ? done.value : [];
+    const result = attach(context, [
+      { pool: poolAsPluginReads('', pool, files, paths), excluded: [] },
+    ]);
+    const [held] = result.ok ? result.value : [];
     return held && buildBinding(key, held);
   }
 
-  private layOut(): void {
-    const { files, place } = this;
-    openPlace(files, place);
+  private ensureLayout(): void {
+    const { files, paths } = this;
+    openPlace(files, paths);
     for (const pool of this.pools.values()) {
-      if (typeof files.lstat(`${poolPath(place, pool.name)}/pool.json`) === 'string') {
-        publishPool(files, place, pool, cooldownMs);
+      if (typeof files.lstat(`${poolPath(paths, pool.name)}/pool.json`) === 'string') {
+        publishPool(files, paths, pool, cooldownMs);
       }
     }
   }
@@ -428,34 +446,34 @@ export class ClaimsRunDir implements RunDir {
     return `${hex(this.parts.machine)}-${hex(this.boots)}`;
   }
 
-  private newPlace(): RunPlace {
+  private newBootPaths(): RunPlace {
     this.boots += 1;
     return runPlace(root, this.bootId) as RunPlace;
   }
 
   private newKeeper(): BlockKeeper {
-    const { place } = this;
+    const { paths } = this;
     const { disk, wallMs } = this.parts;
     const files = this.files.with({
       before: ({ name }) => {
-        if (changes.has(name)) this.beforeChange();
+        if (mutatingOperations.has(name)) this.beforeChange();
       },
     });
     const store = noteStore(disk);
-    const watched = {
+    const observedStore = {
       ...store,
       putNotes: (notes: Parameters<typeof store.putNotes>[0]) => {
         this.beforeChange();
         return store.putNotes(notes);
       },
     };
-    const notes = readBlockJournal(watched, this.bootId, files, place);
+    const notes = readBlockJournal(observedStore, this.bootId, files, paths);
     if (!notes.ok) throw new Error(notes.error.message);
     const prepare: BlockContext['prepare'] = (block, directory) =>
       this.node && this.durableOf(this.node)?.prepare(block, directory);
     this.context = {
       files,
-      place,
+      place: paths,
       notes: notes.value,
       prepare,
       restore: (block) => (this.node && this.durableOf(this.node)?.restore(block)) ?? true,
@@ -472,12 +490,12 @@ export class ClaimsRunDir implements RunDir {
   }
 
   /** Runs a call of the plugin; one that is killed is repeated whole. */
-  private killable<R>(call: (files: Files) => R): R {
+  private runWithRandomKill<R>(call: (files: Files) => R): R {
     if (this.parts.random() * killOneIn >= 1) return call(this.files);
-    let left = Math.floor(this.parts.random() * operations);
+    let operationsLeft = Math.floor(this.parts.random() * maxOpsBeforeKill);
     const before = (): void => {
-      left -= 1;
-      if (left < 0) throw new Killed();
+      operationsLeft -= 1;
+      if (operationsLeft < 0) throw new Killed();
     };
     try {
       return call(this.files.with({ before }));
@@ -488,7 +506,7 @@ export class ClaimsRunDir implements RunDir {
     }
   }
 
-  private hex(): string {
+  private randomHex(): string {
     return Math.floor(this.parts.random() * 0x1_0000_0000)
       .toString(16)
       .padStart(8, '0');
@@ -499,12 +517,12 @@ export class ClaimsRunDir implements RunDir {
  * Returns the pool as a container's plugin reads it from the pool file. Half of the containers simulate the plugin of
  * 0.1.1, which ignores the field `withheld`.
  */
-function readBy(container: string, pool: Pool, files: Files, place: RunPlace): OpenPool {
+function poolAsPluginReads(container: string, pool: Pool, files: Files, paths: RunPlace): OpenPool {
   if ((pool.range ?? pool.static ?? pool.disabled ?? pool.stickyMs) === undefined)
     return { ...bookPool(pool), restMs: cooldownMs };
-  const read = files.readText(poolFilePath(place, pool.name), maxPoolFileBytes);
+  const read = files.readText(poolFilePath(paths, pool.name), maxPoolFileBytes);
   if (typeof read === 'string') return { ...bookPool(pool), restMs: cooldownMs };
   const file = JSON.parse(read.text);
-  const isOld = /[13579]$/.test(container);
-  return must(parsePoolFile(JSON.stringify(isOld ? { ...file, withheld: undefined } : file)));
+  const isOldPlugin = /[13579]$/.test(container);
+  return must(parsePoolFile(JSON.stringify(isOldPlugin ? { ...file, withheld: undefined } : file)));
 }

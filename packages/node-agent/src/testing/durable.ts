@@ -23,7 +23,7 @@ import { checkLevel } from '../agent/admission/levels.ts';
 import type { DurableAddresses } from '../rundir/durable.ts';
 import type { ClaimsRunDir } from './claimsRunDir.ts';
 
-const everyMs = 250;
+const tickIntervalMs = 250;
 const names = ['a', 'b', 'c', 'd'];
 
 /** A workload that allocates and releases a few durable names on every node, and releases all after the faults. */
@@ -33,35 +33,36 @@ export const durableNames: FaultEvent = {
   draw: () => [],
   play(cluster, [pauseMs = 0]) {
     const random = new Random(cluster.seed, 48);
-    const act = (): void => {
+    const tick = (): void => {
       for (const node of cluster.nodes)
-        serve(node, random.chance(everyMs / pauseMs) ? random : undefined);
-      cluster.after(cluster.healedAtMs === undefined ? everyMs : 20 * everyMs, act);
+        runNodeWorkload(node, random.chance(tickIntervalMs / pauseMs) ? random : undefined);
+      cluster.after(cluster.healedAtMs === undefined ? tickIntervalMs : 20 * tickIntervalMs, tick);
     };
-    act();
+    tick();
     return 'callers allocate durable addresses on all nodes';
   },
 };
 
-function serve(node: Machine, random: Random | undefined): void {
+function runNodeWorkload(node: Machine, random: Random | undefined): void {
   const { cluster, state } = node;
   const durable = (node.run as ClaimsRunDir).durableOf(node);
   if (!durable || !state || node.pausedUntilMs > cluster.nowMs) return;
   const isBusy = durable.pending.size > 0;
-  const isOver = cluster.healedAtMs !== undefined || (node.isLeaving && releasesOnLeave(node));
+  const shouldReleaseAll =
+    cluster.healedAtMs !== undefined || (node.isLeaving && releasesOnLeave(node));
   if (mayChangeDurable(state)) {
     for (const [id, binding] of durable.bound) {
       if (durable.pending.has(id)) continue;
-      if (isOver) release(node, durable, binding);
+      if (shouldReleaseAll) release(node, durable, binding);
       else if (!node.isLeaving) noteAnswer(node, binding, () => durable.reconcile(id));
     }
-    if (random && !isOver && !node.isLeaving) call(node, durable, random);
+    if (random && !shouldReleaseAll && !node.isLeaving) allocateOrRelease(node, durable, random);
   }
   durable.reconcileSlice();
-  if (isBusy || isOver || cluster.nowMs % 5_000 < everyMs) node.pollSoon(1_000);
+  if (isBusy || shouldReleaseAll || cluster.nowMs % 5_000 < tickIntervalMs) node.pollSoon(1_000);
 }
 
-function call(node: Machine, durable: DurableAddresses, random: Random): void {
+function allocateOrRelease(node: Machine, durable: DurableAddresses, random: Random): void {
   const { cluster, state, replica } = node;
   const name = names[random.below(names.length)] ?? '';
   const key = durableKey(name);
@@ -99,22 +100,22 @@ export const removeDurableHolder: FaultEvent = {
   ...durableEvents.removeDurableHolder,
   hourly: () => 0,
   draw: () => [],
-  play(cluster, [which = 0, how = 0]) {
+  play(cluster, [holderPick = 0, removalKind = 0]) {
     const holders = cluster.nodes.filter(
       ({ isGone, disk }) => !isGone && durableCount(disk.register.estate) > 0,
     );
-    const holder = holders[which % holders.length];
+    const holder = holders[holderPick % holders.length];
     const removal = survivableFaultEvents.find(
-      ({ name }) => name === (how === 0 ? 'leave' : 'die'),
+      ({ name }) => name === (removalKind === 0 ? 'leave' : 'die'),
     );
     const description = holder && removal?.play(cluster, [holder.index]);
-    if (!holder || !description || how === 0) return description;
+    if (!holder || !description || removalKind === 0) return description;
     cluster.after(100_000, () => {
       const running = cluster.nodes.filter(({ isUp }) => isUp);
-      const heir = running[which % running.length];
+      const heir = running[holderPick % running.length];
       if (heir === undefined || !holder.isGone) return;
       cluster.tried.add('forget');
-      tellForget(heir, holder.member, how === 2, false);
+      tellForget(heir, holder.member, removalKind === 2, false);
     });
     return description;
   },

@@ -20,7 +20,7 @@ export const forgetAfter: FaultEvent = {
     const observe = (): void => {
       if (cluster.healedAtMs !== undefined) return;
       for (const node of cluster.nodes) {
-        observers[node.index] ??= observerOf(node as SimNode, afterMs);
+        observers[node.index] ??= createObserver(node as SimNode, afterMs);
         observers[node.index]?.();
       }
       cluster.after(observationIntervalMs(afterMs), observe);
@@ -30,15 +30,15 @@ export const forgetAfter: FaultEvent = {
   },
 };
 
-function observerOf(node: SimNode, afterMs: number): () => void {
+function createObserver(node: SimNode, afterMs: number): () => void {
   const { cluster } = node;
-  const dueMembers = policyOf(node, afterMs);
-  let quorumAtMs = cluster.nowMs;
+  const dueMembers = createForgetPolicy(node, afterMs);
+  let lastQuorumMs = cluster.nowMs;
   return () => {
     const { state, replica } = node;
     if (state === undefined || node.pausedUntilMs > cluster.nowMs) return;
-    if (hasConfirmedQuorum(state)) quorumAtMs = cluster.nowMs;
-    if (cluster.nowMs - quorumAtMs >= afterMs && !isIsolated(state))
+    if (hasConfirmedQuorum(state)) lastQuorumMs = cluster.nowMs;
+    if (cluster.nowMs - lastQuorumMs >= afterMs && !isIsolated(state))
       node.take({ type: 'isolated', afterMs });
     const isIdle = !state.booted || state.quarantined || state.isLeaving;
     if (isIdle || !replica?.admissions.mayOrder(node.member)) return;
@@ -53,32 +53,32 @@ function observerOf(node: SimNode, afterMs: number): () => void {
 }
 
 /** Returns a function that lists the members that the node must now forget. Call it every `observationIntervalMs`. */
-export function policyOf(node: SimNode, forgetAfterMs: number): () => readonly string[] {
-  const ordered = new Set<string>();
+export function createForgetPolicy(node: SimNode, forgetAfterMs: number): () => readonly string[] {
+  const pendingForgets = new Set<string>();
   let watch: ForgetWatchState = { gone: {}, forgotten: {} };
-  let [life, read] = [-1, 0];
+  let [lastStartCount, seenOutcomes] = [-1, 0];
   return () => {
-    const passedMs = life === node.life ? observationIntervalMs(forgetAfterMs) : 0;
-    if (passedMs === 0) {
+    const elapsedMs = lastStartCount === node.life ? observationIntervalMs(forgetAfterMs) : 0;
+    if (elapsedMs === 0) {
       watch = { gone: {}, forgotten: watch.forgotten };
-      ordered.clear();
+      pendingForgets.clear();
     }
     const refused = node.forgotten
-      .slice(read)
-      .filter(({ member, outcome }) => ordered.delete(member) && outcome === 'refused')
+      .slice(seenOutcomes)
+      .filter(({ member, outcome }) => pendingForgets.delete(member) && outcome === 'refused')
       .map(({ member }) => member);
-    [life, read] = [node.life, node.forgotten.length];
+    [lastStartCount, seenOutcomes] = [node.life, node.forgotten.length];
     const orders = planUnattendedForgets(watch, {
       peers: peersOf(node),
-      elapsedMs: passedMs,
+      elapsedMs,
       forgetAfterMs,
       refused,
     });
     watch = orders.watch;
     for (const member of orders.dial)
       node.cluster.links.send(node, member, { type: 'syncHash', hash: node.replica?.mark() ?? '' });
-    const due = orders.forget.filter((member) => !ordered.has(member));
-    for (const member of due) ordered.add(member);
+    const due = orders.forget.filter((member) => !pendingForgets.has(member));
+    for (const member of due) pendingForgets.add(member);
     return due;
   };
 }

@@ -28,14 +28,14 @@ import { forgetAfter } from './forgetAfter.ts';
 import { devicePool } from './nameLog/pool.ts';
 import { sharedNames, sharedNamesServed } from './nameLog/workload.ts';
 import { bootForgotten } from './pins.ts';
-import { answeredStaysHeld, forgetRunning, probedHoldDownMs } from './probes.ts';
+import { forgetRunning, probedBlocksStayHeld, probedHoldDownMs } from './probes.ts';
 import { requestActions, requestAddress } from './requests.ts';
 import { slowHardware, slowHardwareActions } from './slowHardware.ts';
 import { acceptLossAtStart, slowHostScans, slowScanActions } from './slowLooks.ts';
 import { hasZonedPools, zoneActions, zoneEvents } from './zones.ts';
 
 /** The share of seeds that have each feature. */
-const shares = {
+const featureShares = {
   yjsReplica: 0.3,
   defaultTimers: 0.3,
   defaultWatermarks: 0.5,
@@ -68,20 +68,20 @@ const scriptedShares = {
   drains: 0.3,
 };
 
-type Feature = keyof typeof shares | keyof typeof scriptedShares | 'zonedPools';
+type Feature = keyof typeof featureShares | keyof typeof scriptedShares | 'zonedPools';
 
 /**
  * The share of seeds that have each of these events. They are drawn more often than other faults, because they are part
  * of ordinary use, or take effect only after another fault.
  */
-const frequent: Faults = {
+const frequentFaultShares: Faults = {
   ...{ forget: 0.5, forgetUnsafe: 0.3, rule: 0.5, upgrade: 0.8, join: 0.4, partition: 0.4 },
   ...{ moveName: 0.4, migrateVm: 0.4, seek: 0.3, migrate: 0.2, growPool: 0.2, wrongForget: 0.25 },
   ...{ leave: 0.2, churn: 0.25 },
 };
 
 /** Seeds with the name log lose, copy and restore disks more often, because its voters rely on theirs. */
-const frequentWithNameLog: Faults = { ...frequent, wipe: 0.4, clone: 0.4, restore: 0.4 };
+const frequentWithNameLog: Faults = { ...frequentFaultShares, wipe: 0.4, clone: 0.4, restore: 0.4 };
 
 /**
  * These faults get higher hourly rates, because they would otherwise seldom matter. A member must depart early in a run
@@ -120,11 +120,11 @@ const faultEvents: readonly FaultEvent[] = [
 export function featuresOf(seed: number): readonly string[] {
   const draw = (table: Record<string, number>, random: Random): string[] =>
     Object.entries(table).flatMap(([name, share]) => (random.chance(share) ? [name] : []));
-  const drawn = [
-    ...draw(shares, new Random(seed, 31)),
+  const features = [
+    ...draw(featureShares, new Random(seed, 31)),
     ...draw(scriptedShares, new Random(seed, 61)),
   ];
-  return hasZonedPools(seed) ? [...drawn, 'zonedPools'] : drawn;
+  return hasZonedPools(seed) ? [...features, 'zonedPools'] : features;
 }
 
 /**
@@ -139,35 +139,38 @@ export function mainMix(seed: number): ReturnType<Preset> {
   const size = has('partialMesh') ? 10 + random.below(3) : 3 + random.below(6);
   const afterMs = Math.round(random.scaled(has('defaultTimers') ? 180_000 : 30_000, 300_000));
   const actions = has('forgetAfter') ? [{ atMs: 0, name: forgetAfter.name, args: [afterMs] }] : [];
-  const older = featureLevel - 1;
+  const olderLevel = featureLevel - 1;
   const options: ClusterOptions = {
-    ...poolsOf(has, random),
-    tuning: tuningOf(has, random),
+    ...drawPools(has, random),
+    tuning: drawTuning(has, random),
     faultEvents,
     runDir: claimsRunDir,
     checkers: () => [
       ...allCheckers(),
-      answeredStaysHeld(),
+      probedBlocksStayHeld(),
       sharedNamesServed(),
       openBlocksKept(),
       drainsComplete(),
       cordonsKeepGuardians(),
     ],
     checkpoints: { entries: 20, everyMs: Math.round(random.scaled(5_000, 120_000)) },
-    featureLevels: has('olderAgents') ? [older, featureLevel, older] : [featureLevel],
+    featureLevels: has('olderAgents') ? [olderLevel, featureLevel, olderLevel] : [featureLevel],
     countsWaiters: true,
     probesHoldDowns: true,
     founders: has('twoFounders') ? 2 : 1,
     zones: has('zones') || has('zonedPools') ? 3 : 0,
-    ...offlineOf(has, random),
+    ...drawOfflineOptions(has, random),
     operator: has('earlyOperator') ? 'early' : 'late',
     fillsPools: has('smallPool') && has('filledIfSmall'),
     ...(has('yjsReplica') && { replica: createYjsReplica, encoding: yjsEncoding }),
   };
   const lastsMs = 600_000;
-  const { nodes, joins } = startOf(has, new Random(seed, 62), size);
+  const { nodes, joins } = drawStartAndJoins(has, new Random(seed, 62), size);
   const events = {
-    faults: faultsOf(new Random(seed, 33), has('nameLog') ? frequentWithNameLog : frequent),
+    faults: drawFaults(
+      new Random(seed, 33),
+      has('nameLog') ? frequentWithNameLog : frequentFaultShares,
+    ),
     actions: [
       ...actions,
       ...durableActions(seed),
@@ -183,14 +186,15 @@ export function mainMix(seed: number): ReturnType<Preset> {
  * Draws the options for offline blocks. As in the agent, `forgetAfter` rules out pins. Nodes that pin in a small pool get
  * a fixed number of blocks, because a fitted one would be zero.
  */
-function offlineOf(has: (feature: Feature) => boolean, random: Random): ClusterOptions {
+function drawOfflineOptions(has: (feature: Feature) => boolean, random: Random): ClusterOptions {
   const offlineBlocks = has('offlineBlocks') ? 1 + random.below(2) : 0;
   const pinsBlocks = has('pinnedBlocks') && !has('forgetAfter');
-  const isFitted = has('fittedOfflineBlocks') || (pinsBlocks && offlineBlocks === 0);
-  const fixed = pinsBlocks && has('smallPool') ? 1 : 0;
+  const autoSizesOffline = has('fittedOfflineBlocks') || (pinsBlocks && offlineBlocks === 0);
+  const fixedBlockCount = pinsBlocks && has('smallPool') ? 1 : 0;
   return {
-    offlineBlocks: offlineBlocks || fixed,
-    ...(isFitted && fixed === 0 && { offlineBlocks: 256, fitsOfflineBlocks: true }),
+    offlineBlocks: offlineBlocks || fixedBlockCount,
+    ...(autoSizesOffline &&
+      fixedBlockCount === 0 && { offlineBlocks: 256, fitsOfflineBlocks: true }),
     pinsBlocks,
   };
 }
@@ -219,7 +223,7 @@ function scriptedActions(
  * Draws the initial number of nodes and the later joins. With the feature `smallStart`, a cluster begins with one or
  * two nodes, and two thirds of those clusters grow to `size` during the faults.
  */
-function startOf(
+function drawStartAndJoins(
   has: (feature: Feature) => boolean,
   random: Random,
   size: number,
@@ -229,11 +233,11 @@ function startOf(
   const length = random.chance(2 / 3) ? size - nodes : 0;
   const joins = Array.from({ length }, () => action(random.below(400_000), 'join'));
   const isReplacing = nodes === 2 && random.chance(0.6);
-  return { nodes, joins: isReplacing ? [...replacementOf(random), ...joins] : joins };
+  return { nodes, joins: isReplacing ? [...drawReplacement(random), ...joins] : joins };
 }
 
 /** Draws actions in which a third node joins just as one of the first two stops, for minutes or permanently. */
-function replacementOf(random: Random): readonly Action[] {
+function drawReplacement(random: Random): readonly Action[] {
   const atMs = 5_000 + random.below(30_000);
   const node = random.below(2);
   const outage = random.chance(0.5)
@@ -243,8 +247,8 @@ function replacementOf(random: Random): readonly Action[] {
 }
 
 /** Draws a seed's faults. Most seeds get only a few, at rates high enough for each to take effect within the run. */
-function faultsOf(random: Random, often: Faults): Faults {
-  const density = random.scaled(0.03, 0.3);
+function drawFaults(random: Random, faultShares: Faults): Faults {
+  const faultDensity = random.scaled(0.03, 0.3);
   const faults: Partial<Record<FaultName, number>> = {};
   for (const name of faultNames) {
     const { unit } = faultTable[name];
@@ -253,22 +257,22 @@ function faultsOf(random: Random, often: Faults): Faults {
       unit === 'share'
         ? random.scaled(maxRate / 100, maxRate / 2)
         : random.scaled(Math.max(1, maxRate / 4), Math.max(6, maxRate));
-    if (random.chance(often[name] ?? density)) faults[name] = rate;
+    if (random.chance(faultShares[name] ?? faultDensity)) faults[name] = rate;
   }
   return faults;
 }
 
 /** Draws a seed's pools. The IPv4 pool covers a quarter of the prefix in `spare`, so that it has room to grow. */
-function poolsOf(has: (feature: Feature) => boolean, random: Random): ClusterOptions {
+function drawPools(has: (feature: Feature) => boolean, random: Random): ClusterOptions {
   const blockBits = has('singleAddresses') ? 0 : has('smallPool') ? 2 + random.below(2) : 6;
   const bits = has('smallPool') ? 5 + Math.sign(blockBits) : blockBits + 6;
   const offset = random.below(4) << bits;
   const layout = { blockLength: 32 - blockBits, subnet: 'pool' } as const;
   const sticky = has('sticky') && { stickyMs: random.chance(0.5) ? 120_000 : 86_400_000 };
   const prefix = `10.96.${offset >> 8}.${offset & 255}/${32 - bits}`;
-  const four: Pool = { name: 'default', prefix, ...layout, ...sticky };
-  const six = { name: 'six', prefix: `fd00::/${128 - bits}`, blockLength: 128 - blockBits };
-  const pools = has('dualStack') ? [four, { ...four, ...six }] : [four];
+  const ipv4Pool: Pool = { name: 'default', prefix, ...layout, ...sticky };
+  const ipv6Fields = { name: 'six', prefix: `fd00::/${128 - bits}`, blockLength: 128 - blockBits };
+  const pools = has('dualStack') ? [ipv4Pool, { ...ipv4Pool, ...ipv6Fields }] : [ipv4Pool];
   return {
     pools: has('nameLog') ? [...pools, devicePool] : pools,
     spare: { name: 'spare', prefix: `10.96.0.0/${30 - bits}`, ...layout },
@@ -276,7 +280,7 @@ function poolsOf(has: (feature: Feature) => boolean, random: Random): ClusterOpt
 }
 
 /** Draws a seed's timers. Short ones make reclaims and the ends of hold-downs happen while faults are active. */
-function tuningOf(has: (feature: Feature) => boolean, random: Random): Partial<Tuning> {
+function drawTuning(has: (feature: Feature) => boolean, random: Random): Partial<Tuning> {
   const timers = {
     heartbeatMs: 10_000,
     reclaimMs: random.scaled(120_000, 300_000),

@@ -1,13 +1,13 @@
 /** The simulator event in which a forgotten node boots alone, with a wrong clock, and allocates from its pinned blocks. */
 import { action, type FaultEvent, type Machine, type World } from '@hedgerow/core/testing';
-import { isWorking, play } from './probes.ts';
+import { isWorking, playAction } from './probes.ts';
 
 const retryMs = 10_000;
 const yearMs = 365 * 86_400_000;
 /** How far the clock is off at the boot: a year ahead, a year behind, at 1970, or not at all. Milliseconds. */
 const clockErrorsMs = [yearMs, -yearMs, -1e12, 0];
 /** The node stays off for this long. That outlasts the hold-down of most seeds that have the event. */
-const offMs = 240_000;
+const downtimeMs = 240_000;
 
 /** Waits for a node with pins that the cluster can lose. It dies, is forgotten, and later boots without a network. */
 export const bootForgotten: FaultEvent = {
@@ -24,16 +24,19 @@ export const bootForgotten: FaultEvent = {
   },
 };
 
-function switchOff(cluster: World, pick: number, errorMs: number): void {
+function switchOff(cluster: World, pick: number, clockErrorMs: number): void {
   if (cluster.healedAtMs !== undefined) return;
-  const pinning = cluster.nodes.filter((node) => isWorking(node) && node.disk.offline?.pinned);
-  const victim = pinning[pick % pinning.length];
-  if (victim) play(cluster, action(0, 'die', { node: victim.index }));
-  if (!victim?.isDead) return cluster.after(retryMs, () => switchOff(cluster, pick + 1, errorMs));
+  const nodesWithPins = cluster.nodes.filter(
+    (node) => isWorking(node) && node.disk.offline?.pinned,
+  );
+  const victim = nodesWithPins[pick % nodesWithPins.length];
+  if (victim) playAction(cluster, action(0, 'die', { node: victim.index }));
+  if (!victim?.isDead)
+    return cluster.after(retryMs, () => switchOff(cluster, pick + 1, clockErrorMs));
   // Try several times, because other faults often make a `forget` fail.
   for (let attempt = 1; attempt <= 6; attempt += 1)
     cluster.after(attempt * retryMs, () => forget(victim, pick + attempt));
-  cluster.after(offMs, () => boot(victim, errorMs));
+  cluster.after(downtimeMs, () => boot(victim, clockErrorMs));
 }
 
 function forget(victim: Machine, node: number): void {
@@ -42,21 +45,21 @@ function forget(victim: Machine, node: number): void {
     cluster.nodesOf(member).every((each) => each.isDead),
   );
   if (dead.includes(victim))
-    play(cluster, action(0, 'forget', { node, other: dead.indexOf(victim) }));
+    playAction(cluster, action(0, 'forget', { node, other: dead.indexOf(victim) }));
 }
 
-function boot(victim: Machine, errorMs: number): void {
+function boot(victim: Machine, clockErrorMs: number): void {
   const { cluster } = victim;
-  const off = cluster.nodes.filter(
+  const poweredOff = cluster.nodes.filter(
     ({ buriedBy }) => buriedBy !== undefined && buriedBy !== 'revoke',
   );
-  if (!off.includes(victim) || cluster.healedAtMs !== undefined) return;
-  play(cluster, action(0, 'partition', { apart: [victim.index], lastsMs: offMs }));
-  victim.wallErrorMs = errorMs;
-  play(cluster, action(0, 'revive', { which: off.indexOf(victim) }));
+  if (!poweredOff.includes(victim) || cluster.healedAtMs !== undefined) return;
+  playAction(cluster, action(0, 'partition', { apart: [victim.index], lastsMs: downtimeMs }));
+  victim.wallErrorMs = clockErrorMs;
+  playAction(cluster, action(0, 'revive', { which: poweredOff.indexOf(victim) }));
   for (let round = 1; round <= 6; round += 1) {
     cluster.after(round * retryMs, () => {
-      for (const { index } of cluster.nodes) play(cluster, action(0, 'add', { node: index }));
+      for (const { index } of cluster.nodes) playAction(cluster, action(0, 'add', { node: index }));
     });
   }
 }

@@ -16,9 +16,9 @@ import {
 export const probedHoldDownMs: number = 90_000;
 
 const retryMs = 10_000;
-const apartMs = 400_000;
+const partitionMs = 400_000;
 /** Only this many nodes, from index 0, can be cut off, because a partition stores its nodes as bits of one number. */
-const maxNamed = 52;
+const maxPartitionNodes = 52;
 
 /** Waits for a node with containers that the cluster can lose, cuts it off from the other agents, and forgets it. */
 export const forgetRunning: FaultEvent = {
@@ -34,17 +34,17 @@ export const forgetRunning: FaultEvent = {
 
 function cutOff(cluster: World, pick: number): void {
   if (cluster.healedAtMs !== undefined) return;
-  const working = cluster.nodes.slice(0, maxNamed).filter(isWorking);
-  const busy = working.filter(({ containers }) => containers.running.length > 0);
-  const victim = busy[pick % busy.length];
+  const working = cluster.nodes.slice(0, maxPartitionNodes).filter(isWorking);
+  const nodesWithContainers = working.filter(({ containers }) => containers.running.length > 0);
+  const victim = nodesWithContainers[pick % nodesWithContainers.length];
   if (victim === undefined) working[pick % working.length]?.containers.add();
   if (victim === undefined || working.length < 4)
     return cluster.after(retryMs, () => cutOff(cluster, pick + 1));
-  play(cluster, action(0, 'partition', { apart: [victim.index], lastsMs: apartMs }));
+  playAction(cluster, action(0, 'partition', { apart: [victim.index], lastsMs: partitionMs }));
   // Try several times, because other faults often make a `forget` fail.
   for (let attempt = 1; attempt <= 12; attempt += 1) {
     cluster.after(attempt * retryMs, () =>
-      play(cluster, action(0, 'wrongForget', { node: pick + attempt, other: victim.index })),
+      playAction(cluster, action(0, 'wrongForget', { node: pick + attempt, other: victim.index })),
     );
   }
 }
@@ -55,7 +55,7 @@ export function isWorking({ state, isGone, isLeaving }: Machine): boolean {
 }
 
 /** Plays a built-in action now, unless the faults have ended. */
-export function play(cluster: World, { name, args }: Action): void {
+export function playAction(cluster: World, { name, args }: Action): void {
   if (cluster.healedAtMs !== undefined) return;
   cluster.tried.add(name);
   const description = allFaultEvents.find((event) => event.name === name)?.play(cluster, args);
@@ -68,7 +68,7 @@ export function play(cluster: World, { name, args }: Action): void {
  * Checks that a block stays in hold-down while it answers every hold-down probe of its heir. Otherwise an address could
  * be live on two nodes (invariant S1).
  */
-export function answeredStaysHeld(): Checker {
+export function probedBlocksStayHeld(): Checker {
   /**
    * Whether each block has answered all probes, keyed by member and block. One unanswered probe sets it to false
    * permanently, because the heir may write the resulting release later.
@@ -86,14 +86,15 @@ export function answeredStaysHeld(): Checker {
       return undefined;
     },
     register(node, before, after) {
-      const held = (before?.holdings ?? [])
+      const answeringBlocks = (before?.holdings ?? [])
         .filter(({ use }) => use === 'resting')
         .flatMap(({ pool, prefix }) => keysOf(node, pool, prefix))
         .filter((key) => hasAlwaysAnswered.get(key));
-      if (held.length === 0) return undefined;
+      if (answeringBlocks.length === 0) return undefined;
       const released = after.holdings.find(
         ({ use, pool, prefix }) =>
-          use === 'reserve' && keysOf(node, pool, prefix).some((key) => held.includes(key)),
+          use === 'reserve' &&
+          keysOf(node, pool, prefix).some((key) => answeringBlocks.includes(key)),
       );
       return released && `${node.name} releases ${released.prefix}, which answered its probes`;
     },

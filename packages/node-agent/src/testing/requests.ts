@@ -10,28 +10,28 @@ import {
   type Space,
 } from '@hedgerow/core/testing';
 
-const pick = { least: 0, most: 1023 };
+const pickRange = { least: 0, most: 1023 };
 
 /** A container requests an address of some node's space. The address may be in use, in cooldown or in hold-down. */
 export const requestAddress: FaultEvent = {
   name: 'requestAddress',
   args: [
-    { name: 'node', says: 'where the container starts', ...pick },
-    { name: 'owner', says: 'whose space the address lies in', ...pick },
-    { name: 'holding', says: 'which of its prefixes', ...pick },
-    { name: 'address', says: 'which address of the first block', ...pick },
+    { name: 'node', says: 'where the container starts', ...pickRange },
+    { name: 'owner', says: 'whose space the address lies in', ...pickRange },
+    { name: 'holding', says: 'which of its prefixes', ...pickRange },
+    { name: 'address', says: 'which address of the first block', ...pickRange },
   ],
   hourly: () => 0,
   draw: (random) => Array.from({ length: 4 }, () => random.below(1024)),
-  play(cluster, [at, owner, which = 0, offset = 0]) {
+  play(cluster, [nodePick, owner, holdingPick = 0, offset = 0]) {
     const { space } = cluster;
     const holdings = containerHoldings(nodeAt(cluster, owner));
-    const holding = holdings[which % holdings.length];
+    const holding = holdings[holdingPick % holdings.length];
     if (holding === undefined) return undefined;
     const addresses = space.addressesOf(space.range(holding.pool, holding.prefix).from);
     const address = addresses[offset % addresses.length];
     if (address === undefined) return undefined;
-    const { containers, name } = nodeAt(cluster, at);
+    const { containers, name } = nodeAt(cluster, nodePick);
     containers.request?.(address);
     return `a container on ${name} requests ${space.textOf(address)}`;
   },
@@ -52,7 +52,7 @@ export function requestActions(random: Random, lastsMs: number): readonly Action
 }
 
 /** Adds a requested address to the request for its pool. Undefined if the plugin would refuse the address. */
-export function withRequest(
+export function withRequestedAddress(
   requests: readonly PoolWish[],
   space: Space,
   address: number | undefined,
@@ -63,8 +63,10 @@ export function withRequest(
     [space.textOf(address)],
   );
   if (!checked.ok) return undefined;
-  const [place] = checked.value;
+  const [location] = checked.value;
   return requests.map((request) =>
-    request.pool.name === place?.pool.name ? { ...request, requested: place.address } : request,
+    request.pool.name === location?.pool.name
+      ? { ...request, requested: location.address }
+      : request,
   );
 }

@@ -6,7 +6,7 @@ import { type FaultEvent, type Machine, Random, type Script } from '@hedgerow/co
 import { ClaimsRunDir } from './claimsRunDir.ts';
 
 /** The milliseconds that a stopping agent gets to send its last heartbeat. */
-const stopMs = 5;
+const shutdownGraceMs = 5;
 
 const node = { name: 'node', says: 'picks the node', least: 0, most: 11 };
 
@@ -21,9 +21,9 @@ export const slowHostScans: FaultEvent = {
     const { run } = machine;
     if (!(run instanceof ClaimsRunDir)) return undefined;
     const random = new Random(cluster.seed, 640_000 + pick);
-    run.afterHostScan = (then) => {
-      if (cluster.healedAtMs !== undefined) return then();
-      inThisLife(machine, random.next() * maxScanMs, then);
+    run.afterHostScan = (callback) => {
+      if (cluster.healedAtMs !== undefined) return callback();
+      scheduleInAgent(machine, random.next() * maxScanMs, callback);
     };
     return `each look of ${machine.name} at its host takes up to ${maxScanMs} ms`;
   },
@@ -44,14 +44,14 @@ export const acceptLossAtStart: FaultEvent = {
     if (!(run instanceof ClaimsRunDir) || !machine.isUp) return undefined;
     // Stop the agent cleanly, so that the next start opens its blocks without waiting for a heartbeat.
     machine.take({ type: 'stopping' });
-    inThisLife(machine, stopMs, () => {
+    scheduleInAgent(machine, shutdownGraceMs, () => {
       machine.crash('stop', false);
       while (containers.running.length > 0) containers.del(0);
       cluster.tried.add('wipeRun');
       run.wipe();
       containers.isWiped = true;
       machine.start();
-      inThisLife(machine, afterMs, () => {
+      scheduleInAgent(machine, afterMs, () => {
         if (containers.running.length === 0 && !machine.disk.isFull) run.acceptLoss();
       });
     });
@@ -59,14 +59,14 @@ export const acceptLossAtStart: FaultEvent = {
   },
 };
 
-/** Runs `act` in the agent, later. A suspended agent runs it when it resumes, and one that has ended never does. */
-function inThisLife(machine: Machine, afterMs: number, act: () => void): void {
+/** Runs `callback` in the agent, later. A suspended agent runs it when it resumes, and one that has ended never does. */
+function scheduleInAgent(machine: Machine, afterMs: number, callback: () => void): void {
   const { cluster, life } = machine;
   cluster.after(afterMs, () => {
     if (life !== machine.life || !machine.isUp) return;
     const isSuspended = machine.slowMs === 0 && machine.pausedUntilMs > cluster.nowMs;
-    if (isSuspended) return inThisLife(machine, 1_000, act);
-    act();
+    if (isSuspended) return scheduleInAgent(machine, 1_000, callback);
+    callback();
     machine.pollSoon(1);
   });
 }
@@ -81,9 +81,9 @@ export function slowScanActions(
   if (!random.chance(0.2)) return [];
   return Array.from({ length: nodes }, (_, pick) => {
     const maxScanMs = Math.round(random.scaled(50, 5_000));
-    const slow = { atMs: 0, name: slowHostScans.name, args: [pick, maxScanMs] };
+    const slowAction = { atMs: 0, name: slowHostScans.name, args: [pick, maxScanMs] };
     const args = [pick, 1 + random.below(Math.max(1_000, maxScanMs))];
-    const loss = { atMs: random.below(lastsMs), name: acceptLossAtStart.name, args };
-    return random.chance(0.3) ? [slow, loss] : [slow];
+    const lossAction = { atMs: random.below(lastsMs), name: acceptLossAtStart.name, args };
+    return random.chance(0.3) ? [slowAction, lossAction] : [slowAction];
   }).flat();
 }

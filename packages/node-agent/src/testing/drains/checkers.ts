@@ -4,11 +4,11 @@ import { isDraining } from '@hedgerow/core/internal/drains';
 import { hasConfirmedQuorum } from '@hedgerow/core/internal/recovery';
 import type { Checker, Machine, World } from '@hedgerow/core/testing';
 import { isWorking } from '../probes.ts';
-import { afterFaultsMs } from './events.ts';
+import { drainSettleMs } from './events.ts';
 import { startedManager } from './manager.ts';
 
 /** The events in which an operator confirms that a machine is off. */
-const forgets = ['forget', 'wrongForget', 'forgetUnsafe'];
+const forgetEventNames = ['forget', 'wrongForget', 'forgetUnsafe'];
 
 /** Checks that only an operator's `forget` seals a register that has an open block. */
 export function openBlocksKept(): Checker {
@@ -17,7 +17,7 @@ export function openBlocksKept(): Checker {
     says: 'a drain order takes no open block',
     register({ cluster, name }, before, after) {
       if (!after.sealed || startedManager(cluster) === undefined) return undefined;
-      if (forgets.some((each) => cluster.tried.has(each))) return undefined;
+      if (forgetEventNames.some((each) => cluster.tried.has(each))) return undefined;
       const open = before?.holdings.find(({ use }) => use === 'committed');
       return open && `${name} is forgotten without an order, although ${open.prefix} is open`;
     },
@@ -28,7 +28,7 @@ export function openBlocksKept(): Checker {
  * Checks that an address that a draining node has released serves elsewhere only after the default cooldown. It is for
  * runs without lost messages, wrong clocks or requested addresses.
  */
-export function cooldownsTravel(): Checker {
+export function cooldownsFollowBlocks(): Checker {
   const released = new Map<number, { readonly node: Machine; readonly atMs: number }>();
   return {
     invariant: 'S25',
@@ -40,16 +40,16 @@ export function cooldownsTravel(): Checker {
     claimed({ cluster, name }, address) {
       const last = released.get(address);
       if (last === undefined || last.node.name === name) return undefined;
-      const passedMs = Math.ceil(cluster.nowMs - last.atMs);
-      if (passedMs >= defaultRestMs) return undefined;
-      return `${name} allocates ${cluster.space.textOf(address)} ${passedMs} ms after ${last.node.name} released it`;
+      const elapsedMs = Math.ceil(cluster.nowMs - last.atMs);
+      if (elapsedMs >= defaultRestMs) return undefined;
+      return `${name} allocates ${cluster.space.textOf(address)} ${elapsedMs} ms after ${last.node.name} released it`;
     },
   };
 }
 
 /** Checks that draining nodes have handed over their guardian roles and their reserve. */
 export function drainsComplete(): Checker {
-  return afterFaults(
+  return afterFaultsChecker(
     'L16',
     'a draining node hands over its seats and its reserve',
     checkDrainsComplete,
@@ -58,11 +58,11 @@ export function drainsComplete(): Checker {
 
 /** Checks that cordons have left every node three guardians. */
 export function cordonsKeepGuardians(): Checker {
-  return afterFaults('L17', 'a cordon leaves three guardians', weakenedByCordon);
+  return afterFaultsChecker('L17', 'a cordon leaves three guardians', checkCordonGuardians);
 }
 
 /** A checker that runs once, some minutes after the faults, while the drain order is still in force. */
-function afterFaults(
+function afterFaultsChecker(
   invariant: string,
   description: string,
   check: (cluster: World) => string | undefined,
@@ -73,7 +73,7 @@ function afterFaults(
     says: description,
     stepped({ cluster }) {
       const { nowMs, healedAtMs = Number.POSITIVE_INFINITY } = cluster;
-      if (isChecked || nowMs < healedAtMs + afterFaultsMs - 30_000) return undefined;
+      if (isChecked || nowMs < healedAtMs + drainSettleMs - 30_000) return undefined;
       isChecked = true;
       return check(cluster);
     },
@@ -86,15 +86,16 @@ export function checkDrainsComplete(cluster: World): string | undefined {
   const running = cluster.nodes.filter(({ isUp }) => isUp);
   if (manager === undefined || cluster.liars.size > 0 || !running.every(isHealthy))
     return undefined;
-  if (running.filter((node) => manager.stays(node)).length < 3) return undefined;
-  for (const { member, name, state, disk } of running.filter((node) => !manager.stays(node))) {
-    const guarded = running.find((owner) =>
+  if (running.filter((node) => manager.isStaying(node)).length < 3) return undefined;
+  for (const { member, name, state, disk } of running.filter((node) => !manager.isStaying(node))) {
+    const guardedOwner = running.find((owner) =>
       cluster.registers
         .setsOf(owner.member)
         .at(-1)
         ?.members.some((each) => each.member === member),
     );
-    if (guarded !== undefined) return `${name} drains, and is still a guardian of ${guarded.name}`;
+    if (guardedOwner !== undefined)
+      return `${name} drains, and is still a guardian of ${guardedOwner.name}`;
     const leftoverReserve = disk.register.estate.holdings.find(({ pool, prefix, use }) => {
       const { zone, durable } = state?.pools.get(pool) ?? {};
       const mayStay =
@@ -108,19 +109,20 @@ export function checkDrainsComplete(cluster: World): string | undefined {
 }
 
 /** Names a node with fewer than three guardians, if at least three run, all are healthy, one stays and one is cordoned. */
-export function weakenedByCordon(cluster: World): string | undefined {
+export function checkCordonGuardians(cluster: World): string | undefined {
   const manager = startedManager(cluster);
   const running = cluster.nodes.filter(({ isUp }) => isUp);
   if (manager === undefined || cluster.liars.size > 0 || !running.every(isHealthy))
     return undefined;
   const hasCordon = running.some((node) => manager.cordoned.has(node));
-  if (running.length < 3 || !hasCordon || !running.some((node) => manager.stays(node)))
+  if (running.length < 3 || !hasCordon || !running.some((node) => manager.isStaying(node)))
     return undefined;
-  const weak = running.find(
+  const underGuardedNode = running.find(
     ({ member }) => (cluster.registers.setsOf(member).at(-1)?.members.length ?? 1) < 3,
   );
   return (
-    weak && `${weak.name} has fewer than three guardians, although ${running.length} nodes run`
+    underGuardedNode &&
+    `${underGuardedNode.name} has fewer than three guardians, although ${running.length} nodes run`
   );
 }
 

@@ -8,18 +8,18 @@ import {
   type Random,
   type World,
 } from '@hedgerow/core/testing';
-import { play } from '../probes.ts';
+import { playAction } from '../probes.ts';
 import { managerOf, startedManager } from './manager.ts';
 
 /** The order stays in force for this long after the faults, so that a checker can judge its result. Milliseconds. */
-export const afterFaultsMs = 360_000;
+export const drainSettleMs = 360_000;
 /** A cloned guardian is tolerated only in sets of four or more, and a drain must not make them smaller. */
-const fewestWithClone = 6;
+const minMembersWithClone = 6;
 
 function drainEvent(
   name: string,
   description: string,
-  begin: (node: Machine, later: (step: () => void) => void) => void,
+  begin: (node: Machine, scheduleSecondStep: (step: () => void) => void) => void,
 ): FaultEvent {
   return {
     name,
@@ -48,16 +48,16 @@ function hasClone(cluster: World): boolean {
 function endangersClone(cluster: World): boolean {
   if (!hasClone(cluster)) return false;
   const staying = cluster.nodes.filter(
-    (node) => !node.isGone && startedManager(cluster)?.stays(node) !== false,
+    (node) => !node.isGone && startedManager(cluster)?.isStaying(node) !== false,
   );
-  return new Set(staying.map(({ member }) => member)).size <= fewestWithClone;
+  return new Set(staying.map(({ member }) => member)).size <= minMembersWithClone;
 }
 
 function stopAfterFaults(cluster: World): void {
   if (cluster.healedAtMs === undefined)
     return cluster.after(10_000, () => stopAfterFaults(cluster));
   const manager = managerOf(cluster);
-  cluster.after(afterFaultsMs, () => {
+  cluster.after(drainSettleMs, () => {
     manager.restore(...cluster.nodes);
     manager.stop();
   });
@@ -68,40 +68,52 @@ function evict(node: Machine): void {
   if (node.index % 2 === 0) managerOf(node.cluster).cordon(node);
   else managerOf(node.cluster).drain(node);
   const containersToKeep = node.index % 3 === 2 ? 1 : 0;
-  for (let left = node.containers.running.length; left > containersToKeep; left -= 1)
+  for (let remaining = node.containers.running.length; remaining > containersToKeep; remaining -= 1)
     node.containers.del(0);
 }
 
 /** The simulated events that drain and delete nodes. */
 export const drainEvents: readonly FaultEvent[] = [
-  drainEvent('cordon', 'drains with its containers, and is uncordoned', (node, later) => {
-    managerOf(node.cluster).cordon(node);
-    later(() => managerOf(node.cluster).restore(node));
-  }),
-  drainEvent('cordonOthers', 'stays while all others are cordoned, and reboots', (node, later) => {
-    const { cluster } = node;
-    if (hasClone(cluster)) return;
-    managerOf(cluster).cordon(...cluster.nodes.filter((other) => other !== node));
-    later(() => play(cluster, action(0, 'reboot', { node: node.index, downMs: 120_000 })));
-  }),
-  drainEvent('drainReboot', 'drains, and reboots', (node, later) => {
+  drainEvent(
+    'cordon',
+    'drains with its containers, and is uncordoned',
+    (node, scheduleSecondStep) => {
+      managerOf(node.cluster).cordon(node);
+      scheduleSecondStep(() => managerOf(node.cluster).restore(node));
+    },
+  ),
+  drainEvent(
+    'cordonOthers',
+    'stays while all others are cordoned, and reboots',
+    (node, scheduleSecondStep) => {
+      const { cluster } = node;
+      if (hasClone(cluster)) return;
+      managerOf(cluster).cordon(...cluster.nodes.filter((other) => other !== node));
+      scheduleSecondStep(() =>
+        playAction(cluster, action(0, 'reboot', { node: node.index, downMs: 120_000 })),
+      );
+    },
+  ),
+  drainEvent('drainReboot', 'drains, and reboots', (node, scheduleSecondStep) => {
     evict(node);
-    later(() => play(node.cluster, action(0, 'reboot', { node: node.index, downMs: 20_000 })));
+    scheduleSecondStep(() =>
+      playAction(node.cluster, action(0, 'reboot', { node: node.index, downMs: 20_000 })),
+    );
   }),
-  drainEvent('drainReplace', 'drains, and is replaced', (node, later) => {
+  drainEvent('drainReplace', 'drains, and is replaced', (node, scheduleSecondStep) => {
     evict(node);
-    later(() => {
-      play(node.cluster, action(0, 'churn', { node: node.index }));
+    scheduleSecondStep(() => {
+      playAction(node.cluster, action(0, 'churn', { node: node.index }));
       if (node.isDead) managerOf(node.cluster).delete(node);
     });
   }),
   drainEvent(
     'deleteRunning',
     'is reported as deleted although it runs, and is cut off',
-    (node, later) => {
+    (node, scheduleSecondStep) => {
       managerOf(node.cluster).delete(node);
-      later(() =>
-        play(node.cluster, action(0, 'partition', { apart: [node.index], lastsMs: 300_000 })),
+      scheduleSecondStep(() =>
+        playAction(node.cluster, action(0, 'partition', { apart: [node.index], lastsMs: 300_000 })),
       );
     },
   ),

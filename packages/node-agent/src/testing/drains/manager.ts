@@ -11,7 +11,7 @@ import {
 } from '@hedgerow/core/testing';
 
 /** The interval at which the manager repeats its order. */
-const roundMs = 5_000;
+const orderIntervalMs = 5_000;
 
 /** The pause after a removal order, as between the real manager's attempts. */
 const retryMs = 30_000;
@@ -47,8 +47,8 @@ export class Manager {
     this.#cluster = cluster;
     const round = (): void => {
       if (this.#isStopped) return;
-      this.#order();
-      cluster.after(roundMs, round);
+      this.#sendOrder();
+      cluster.after(orderIntervalMs, round);
     };
     round();
   }
@@ -59,16 +59,16 @@ export class Manager {
       this.draining.add(node);
       this.cordoned.delete(node);
     }
-    this.#order();
+    this.#sendOrder();
   }
 
   /** Drains the machines as a plain cordon does. */
   cordon(...nodes: readonly Machine[]): void {
-    for (const node of nodes.filter((each) => this.stays(each))) {
+    for (const node of nodes.filter((each) => this.isStaying(each))) {
       this.draining.add(node);
       this.cordoned.add(node);
     }
-    this.#order();
+    this.#sendOrder();
   }
 
   /** Reports the machines as deleted, whether or not they run. */
@@ -78,7 +78,7 @@ export class Manager {
       this.cordoned.delete(node);
       this.deleted.add(node);
     }
-    this.#order();
+    this.#sendOrder();
   }
 
   /** Takes the machines off all lists. */
@@ -88,7 +88,7 @@ export class Manager {
       this.cordoned.delete(node);
       this.deleted.delete(node);
     }
-    this.#order();
+    this.#sendOrder();
   }
 
   /** Ends the manager, so that its last order lapses. */
@@ -97,12 +97,12 @@ export class Manager {
   }
 
   /** True if the machine is on neither list. */
-  stays(node: Machine): boolean {
+  isStaying(node: Machine): boolean {
     return !this.draining.has(node) && !this.deleted.has(node);
   }
 
-  #order(): void {
-    const node = this.#schedule();
+  #sendOrder(): void {
+    const node = this.#pickHostNode();
     if (node?.replica === undefined) return;
     const { admissions, registers } = node.replica;
     if (!admissions.mayOrder(node.member)) return this.#promote(node);
@@ -142,12 +142,12 @@ export class Manager {
   }
 
   /** Moves the manager to another node once its own is of no use. */
-  #schedule(): Machine | undefined {
-    const runs = ({ state, isGone, member }: Machine): boolean =>
+  #pickHostNode(): Machine | undefined {
+    const isUsable = ({ state, isGone, member }: Machine): boolean =>
       state !== undefined && !state.quarantined && !isGone && !this.#cluster.liars.has(member);
-    if (this.#node === undefined || !runs(this.#node)) {
-      const running = this.#cluster.nodes.filter(runs);
-      this.#node = running.find((node) => this.stays(node)) ?? running[0];
+    if (this.#node === undefined || !isUsable(this.#node)) {
+      const running = this.#cluster.nodes.filter(isUsable);
+      this.#node = running.find((node) => this.isStaying(node)) ?? running[0];
     }
     return this.#node;
   }

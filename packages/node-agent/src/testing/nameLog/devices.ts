@@ -8,18 +8,18 @@ import { deviceNames, devicePool } from './pool.ts';
 import type { NameReplica } from './replica.ts';
 import type { NameSafety } from './safety.ts';
 
-const verbs = ['allocate', 'allocate', 'release', 'read'] as const;
-type Verb = (typeof verbs)[number];
+const operations = ['allocate', 'allocate', 'release', 'read'] as const;
+type Operation = (typeof operations)[number];
 
 /** The refusals that confirm that a name has no address. */
-const noAddress: ReadonlySet<string> = new Set(['full', 'unverified']);
+const noAddressCodes: ReadonlySet<string> = new Set(['full', 'unverified']);
 
 interface Device {
   readonly name: string;
   /** The address that the device uses. It stops doing so before it calls `release`. */
   address?: string | undefined;
   /** The call that the device repeats until it is confirmed. */
-  verb?: Verb | undefined;
+  pendingOperation?: Operation | undefined;
   /** The replica whose answer the device waits for. */
   awaitedReplica?: NameReplica | undefined;
 }
@@ -42,20 +42,21 @@ export class Devices {
     const random = this.#random;
     const device = this.#devices[random.below(this.#devices.length)] as Device;
     if (device.awaitedReplica?.isRunning) return;
-    const verb = device.verb ?? (verbs[random.below(verbs.length)] as Verb);
+    const operation =
+      device.pendingOperation ?? (operations[random.below(operations.length)] as Operation);
     const { names, node } = replica;
-    device.verb = verb;
+    device.pendingOperation = operation;
     device.awaitedReplica = replica;
-    if (verb === 'release') device.address = undefined;
-    node.cluster.say(() => `${device.name} calls ${verb} on ${node.name}`);
+    if (operation === 'release') device.address = undefined;
+    node.cluster.say(() => `${device.name} calls ${operation} on ${node.name}`);
     const timeout = { waitMs: random.scaled(200, 9_000) };
     replica.run(() =>
-      names.submit(commandOf(verb, device), timeout, (outcome) => {
+      names.submit(commandOf(operation, device), timeout, (outcome) => {
         device.awaitedReplica = undefined;
-        if (!outcome.ok && !noAddress.has(outcome.error.code)) return;
-        const allocated = outcome.ok && verb === 'allocate' ? outcome.value[0] : undefined;
+        if (!outcome.ok && !noAddressCodes.has(outcome.error.code)) return;
+        const allocated = outcome.ok && operation === 'allocate' ? outcome.value[0] : undefined;
         const binding =
-          verb === 'read' ? names.table.byName(devicePool.name, device.name) : allocated;
+          operation === 'read' ? names.table.byName(devicePool.name, device.name) : allocated;
         this.#confirm(replica, device, binding?.address);
       }),
     );
@@ -64,21 +65,22 @@ export class Devices {
   #confirm(replica: NameReplica, device: Device, address: string | undefined): void {
     const { name, cluster } = replica.node;
     const answer = `${name} confirms that ${device.name} has ${address ?? 'no address'}`;
-    const isNew = device.verb === 'allocate' && device.address === undefined;
-    const rival =
+    const isNew = device.pendingOperation === 'allocate' && device.address === undefined;
+    const conflictingDevice =
       address && this.#devices.find((each) => each !== device && each.address === address);
     cluster.say(() => answer);
     this.#safety.observe(replica);
-    if (rival) this.#safety.contradicted(`${answer}, which ${rival.name} uses`);
+    if (conflictingDevice)
+      this.#safety.reportContradiction(`${answer}, which ${conflictingDevice.name} uses`);
     if (!isNew && address !== device.address)
-      this.#safety.contradicted(`${answer}, but it has ${device.address ?? 'none'}`);
+      this.#safety.reportContradiction(`${answer}, but it has ${device.address ?? 'none'}`);
     device.address = address;
-    device.verb = undefined;
+    device.pendingOperation = undefined;
     this.confirmedMs = cluster.nowMs;
   }
 }
 
-function commandOf(type: Verb, { name }: Device): NameCommand {
+function commandOf(type: Operation, { name }: Device): NameCommand {
   const request = { name, pools: [devicePool.name] };
   if (type === 'allocate') return { type, requests: [request] };
   return type === 'release' ? { type, ...request } : { type };

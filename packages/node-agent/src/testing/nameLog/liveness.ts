@@ -8,7 +8,7 @@ import { hasDeparted } from './safety.ts';
 const maxSilenceMs = 600_000;
 
 /** Returns how a settled cluster violates L15. `confirmedMs` is the time of the latest confirmed call. */
-export function whyNotServed(
+export function checkLiveness(
   cluster: World,
   running: readonly NameReplica[],
   confirmedMs: number,
@@ -21,7 +21,7 @@ export function whyNotServed(
     return undefined;
   }
   for (const replica of healthy) {
-    const problem = problemOf(replica);
+    const problem = replicaProblem(replica);
     if (problem) return `${replica.node.name} ${problem}: ${JSON.stringify(statusOf(replica))}`;
   }
   return cluster.nowMs - confirmedMs > maxSilenceMs ? 'the name log confirms no call' : undefined;
@@ -35,17 +35,19 @@ function statusOf({ names }: NameReplica): NameLogStatus {
 function canDecide(cluster: World, healthy: readonly NameReplica[]): boolean {
   const [latest] = healthy.map(statusOf).sort((a, b) => b.index - a.index);
   if (latest === undefined) return false;
-  const runs = (member: string): boolean => healthy.some(({ node }) => node.member === member);
+  const isRunning = (member: string): boolean => healthy.some(({ node }) => node.member === member);
   // A restored replica has no vote while it waits for an absent peer, or until a majority has admitted its new store.
   const voting = healthy.filter((replica) => {
     const { unconfirmedBy, hasJoined } = statusOf(replica);
-    return latest.voters.includes(replica.node.member) && hasJoined && unconfirmedBy.every(runs);
+    return (
+      latest.voters.includes(replica.node.member) && hasJoined && unconfirmedBy.every(isRunning)
+    );
   });
   if (voting.length * 2 > latest.voters.length) return true;
-  return cluster.nodes.every(({ member }) => runs(member) || hasDeparted(cluster, member));
+  return cluster.nodes.every(({ member }) => isRunning(member) || hasDeparted(cluster, member));
 }
 
-function problemOf(replica: NameReplica): string | undefined {
+function replicaProblem(replica: NameReplica): string | undefined {
   const { cluster, isLeaving, pendingLeave } = replica.node;
   const { state, voters, hasJoined } = statusOf(replica);
   if (state !== 'serving') return 'reaches no leader of the name log';

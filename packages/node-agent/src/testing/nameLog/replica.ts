@@ -25,7 +25,7 @@ export class NameReplica {
   readonly #ports: Ports;
   readonly #random: Random;
   /** The work that waits for the end of a pause. */
-  readonly #late: (() => void)[] = [];
+  readonly #queuedActions: (() => void)[] = [];
 
   constructor(node: Machine, state: NodeState, ports: Ports) {
     const { cluster, disk, member, replica, signer } = node;
@@ -48,14 +48,14 @@ export class NameReplica {
     const persistNameLog: Store['persistNameLog'] = (writes, done) =>
       timers.soon(() => done(this.#write(writes)));
     const store = { storeId: disk.storeId, persistNameLog };
-    const needs = {
+    const dependencies = {
       env,
       genesis: cluster.genesis,
       isCopied: disk.isCopied === true,
       shell: { state },
       state: { key: { member }, store },
     };
-    this.names = new SharedNames(needs, loader, timers, `${node.name}-${node.life}`);
+    this.names = new SharedNames(dependencies, loader, timers, `${node.name}-${node.life}`);
     this.names.start({
       send: ports.send,
       onChanges: ports.observe,
@@ -71,14 +71,14 @@ export class NameReplica {
 
   /** Runs an action in the agent's process: after any pause, and never after its end. */
   run(action: () => void): void {
-    this.#late.push(action);
+    this.#queuedActions.push(action);
     this.resume();
   }
 
   /** Runs the waiting actions, unless the agent is still paused. */
   resume(): void {
     if (!this.isRunning || this.node.pausedUntilMs > this.node.cluster.nowMs) return;
-    for (const action of this.#late.splice(0)) action();
+    for (const action of this.#queuedActions.splice(0)) action();
   }
 
   #timers(): Timers {

@@ -16,11 +16,11 @@ export class NameReplicas {
 
   /** The replicas of all running agents. */
   running(): readonly NameReplica[] {
-    return this.#cluster.nodes.flatMap((node) => this.#of(node) ?? []);
+    return this.#cluster.nodes.flatMap((node) => this.#getOrStart(node) ?? []);
   }
 
   /** Returns the replica of a running agent, and starts it at the first call. */
-  #of(node: Machine): NameReplica | undefined {
+  #getOrStart(node: Machine): NameReplica | undefined {
     const earlier = this.#latest.get(node);
     if (earlier?.isRunning) return earlier;
     if (node.state === undefined) return undefined;
@@ -29,18 +29,19 @@ export class NameReplicas {
       observe: () => this.#safety.observe(replica),
     });
     this.#latest.set(node, replica);
-    this.#safety.started(replica, earlier);
-    node.isLogUnconfirmed = () => Boolean(this.#of(node)?.names.status()?.unconfirmedBy.length);
-    node.handOverVote = () => this.#of(node)?.names.leave(node.pendingLeave);
+    this.#safety.onReplicaStarted(replica, earlier);
+    node.isLogUnconfirmed = () =>
+      Boolean(this.#getOrStart(node)?.names.status()?.unconfirmedBy.length);
+    node.handOverVote = () => this.#getOrStart(node)?.names.leave(node.pendingLeave);
     if (node.isLeaving || node.pendingLeave) node.handOverVote();
     return replica;
   }
 
   /** A frame can be late or repeated, but it does not outlive its sender's process. */
   #send(sender: NameReplica, member: string, frame: Uint8Array): void {
-    this.#safety.sends(sender);
+    this.#safety.checkMaySend(sender);
     this.#cluster.links.sendFrame?.(sender.node, member, (node) => {
-      const recipient = sender.isRunning ? this.#of(node) : undefined;
+      const recipient = sender.isRunning ? this.#getOrStart(node) : undefined;
       recipient?.run(() => recipient.names.receive(sender.node.member, frame));
     });
   }

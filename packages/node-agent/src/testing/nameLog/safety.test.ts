@@ -63,7 +63,7 @@ function loseHalf(guardianOfB: string, continuesAlone: boolean): readonly string
   apply(nodes[0], { index: 1, voters: ['a', 'b'] });
   if (continuesAlone) apply(nodes[1], { index: 2, voters: ['b'] });
   apply(nodes[0], { index: 2, voters: ['a'], isUnverified: true });
-  safety.contradicted('a name is lost');
+  safety.reportContradiction('a name is lost');
   return violations;
 }
 

@@ -9,12 +9,12 @@ import { devicePool } from './pool.ts';
 import type { NameReplica } from './replica.ts';
 
 /** The table after one entry. */
-interface Outcome {
+interface TableState {
   readonly voters: readonly string[];
   readonly bindings: readonly string[];
 }
 
-function textOf({ voters, bindings }: Outcome): string {
+function tableText({ voters, bindings }: TableState): string {
   return [...voters, ...bindings].join(' ');
 }
 
@@ -22,16 +22,16 @@ function textOf({ voters, bindings }: Outcome): string {
 export class NameSafety {
   readonly #cluster: World;
   /** The voters and names after each entry. */
-  readonly #tables = new Map<number, Outcome>();
+  readonly #tables = new Map<number, TableState>();
   /** The status of each machine's replica when it last changed. */
   readonly #statuses = new Map<Machine, NameLogStatus>();
   /** The members whose disks have lost votes. */
-  readonly #restored = new Set<string>();
+  readonly #restoredMembers = new Set<string>();
   #highestIndex = 0;
   /** The highest entry for which an undetected copy or restore may have lost a vote. */
-  #doubtedIndex = -1;
+  #lastUncertainIndex = -1;
   /** The latest entry that a survivor had when it lost half of the voters together with another member. */
-  #halfLostAt: number | undefined;
+  #halfLossIndex: number | undefined;
   #isExcused = false;
 
   constructor(cluster: World) {
@@ -39,36 +39,36 @@ export class NameSafety {
   }
 
   /** Reports a contradiction, unless a documented limit explains it. */
-  contradicted(what: string): void {
+  reportContradiction(message: string): void {
     if (this.#isExcused) return;
-    if (this.#mayFork()) this.#excuse('an undetected copy or restore has voted', what);
-    else if (this.#hasLostHalfContinued())
-      this.#excuse('the lost half of the voters continued alone', what);
-    else this.#cluster.violated('S23', what);
+    if (this.#mayFork()) this.#excuse('an undetected copy or restore has voted', message);
+    else if (this.#didDepartedAdvance())
+      this.#excuse('the lost half of the voters continued alone', message);
+    else this.#cluster.violated('S23', message);
   }
 
   /**
    * Notes whether an agent has started on a disk that was rolled back. A restore that it recognizes excuses no fork,
    * unless `--alone` skips the confirmation.
    */
-  started(replica: NameReplica, earlier: NameReplica | undefined): void {
+  onReplicaStarted(replica: NameReplica, earlier: NameReplica | undefined): void {
     if (earlier === undefined) return;
     const { member, disk } = replica.node;
     const isRestored = earlier.rows.size > 0 && earlier.rows !== replica.rows;
     const wasUnconfirmed = Boolean(earlier.names.status()?.unconfirmedBy.length);
-    if (isRestored) this.#restored.add(member);
+    if (isRestored) this.#restoredMembers.add(member);
     if ((isRestored || wasUnconfirmed) && !disk.isCopied)
-      this.#doubtedIndex = this.#highestIndex + 1;
+      this.#lastUncertainIndex = this.#highestIndex + 1;
   }
 
   /** Checks that a replica may take part in the log. */
-  sends({ node }: NameReplica): void {
+  checkMaySend({ node }: NameReplica): void {
     if (node.state?.isInDoubt)
       this.#cluster.violated('S23', `${node.name} takes part in the name log while it is in doubt`);
     if (this.#cluster.nodesOf(node.member)[0] === node) return;
     // Once this clone is off, its original lacks the clone's votes, as after a restore.
-    this.#restored.add(node.member);
-    this.#doubtedIndex = this.#highestIndex + 1;
+    this.#restoredMembers.add(node.member);
+    this.#lastUncertainIndex = this.#highestIndex + 1;
   }
 
   /** Compares a replica's table with those that other replicas had at the same index. */
@@ -76,20 +76,23 @@ export class NameSafety {
     const status = names.status();
     if (status === undefined) return;
     const { index, voters, isUnverified, invalidEntry, rivals } = status;
-    if (invalidEntry) this.contradicted(`${node.name} refuses an entry: ${invalidEntry.detail}`);
-    if (rivals.length > 0) this.contradicted(`${node.name} reports a fork with ${rivals}`);
+    if (invalidEntry)
+      this.reportContradiction(`${node.name} refuses an entry: ${invalidEntry.detail}`);
+    if (rivals.length > 0) this.reportContradiction(`${node.name} reports a fork with ${rivals}`);
     if (isUnverified) this.#checkLoss(node);
     if (this.#statuses.get(node)?.index === index) return;
     const bindings = names.table
       .list(devicePool.name)
       .map(({ name, address }) => `${name}=${address}`);
     const table = { voters, bindings: bindings.sort() };
-    const agreed = this.#tables.get(index) ?? table;
-    const text = textOf(table);
+    const agreedTable = this.#tables.get(index) ?? table;
+    const text = tableText(table);
     this.#cluster.say(() => `${node.name} has applied entry ${index} of the name log: ${text}`);
-    const expected = this.#allowsCensus(index) ? { ...agreed, voters } : agreed;
-    if (textOf(expected) !== text)
-      this.contradicted(`entry ${index} gave both [${textOf(agreed)}] and [${text}]`);
+    const expected = this.#allowsCensus(index) ? { ...agreedTable, voters } : agreedTable;
+    if (tableText(expected) !== text)
+      this.reportContradiction(
+        `entry ${index} gave both [${tableText(agreedTable)}] and [${text}]`,
+      );
     this.#tables.set(index, table);
     this.#statuses.set(node, status);
     this.#highestIndex = Math.max(this.#highestIndex, index);
@@ -111,7 +114,7 @@ export class NameSafety {
   /** True until every machine that can still run has applied an entry after the doubted one. */
   #mayFork(): boolean {
     return [...this.#statuses].some(
-      ([node, { index }]) => !node.isGone && index <= this.#doubtedIndex,
+      ([node, { index }]) => !node.isGone && index <= this.#lastUncertainIndex,
     );
   }
 
@@ -123,17 +126,17 @@ export class NameSafety {
     if (this.#isExcused) return;
     const cluster = this.#cluster;
     const isLost = (member: string): boolean =>
-      this.#restored.has(member) || hasDeparted(cluster, member);
+      this.#restoredMembers.has(member) || hasDeparted(cluster, member);
     const isExplained = [...this.#statuses].some(([node, { voters }]) => {
       if (node.isGone) return false;
       if (voters.length === 0) return cluster.genesis.founders.some(({ member }) => isLost(member));
       return voters.filter(isLost).length * 2 > voters.length;
     });
-    const what = `the table of ${name} is unverified`;
-    if (isExplained) return this.#excuse('a majority of the voters was lost', what);
-    this.#halfLostAt ??= this.#indexOfHalfLoss(isLost);
-    if (this.#halfLostAt === undefined)
-      this.contradicted(`${what}, although a majority of the voters survived`);
+    const message = `the table of ${name} is unverified`;
+    if (isExplained) return this.#excuse('a majority of the voters was lost', message);
+    this.#halfLossIndex ??= this.#indexOfHalfLoss(isLost);
+    if (this.#halfLossIndex === undefined)
+      this.reportContradiction(`${message}, although a majority of the voters survived`);
   }
 
   /** The entry of a survivor that has lost half of its voters, one of them together with a member that did not vote. */
@@ -141,30 +144,30 @@ export class NameSafety {
     for (const [{ isGone, replica }, { voters, index }] of this.#statuses) {
       const lost = voters.filter(isLost);
       if (isGone || replica === undefined || lost.length * 2 < voters.length) continue;
-      const others = lost.flatMap((voter) => this.#lostTogether(replica, voter));
+      const others = lost.flatMap((voter) => this.#lostGuardians(replica, voter));
       if (others.some((member) => !voters.includes(member))) return index;
     }
     return undefined;
   }
 
   /** The force-forgotten or revoked members among a voter's last guardians or, if it had none, its fellow guardians. */
-  #lostTogether(
+  #lostGuardians(
     { registers, admissions }: NonNullable<Machine['replica']>,
     voter: string,
   ): readonly string[] {
     const members = this.#cluster.nodes.map(({ member }) => member);
     const guarded = members.filter((owner) => registers.hasKept(voter, owner));
-    const beside =
+    const relatedGuardians =
       registers.latest(voter)?.members.map(({ member }) => member) ??
       members.filter((member) => guarded.some((owner) => registers.hasKept(member, owner)));
-    return beside.filter(
+    return relatedGuardians.filter(
       (member) => registers.isOverridden(member) || admissions.isRevoked(member),
     );
   }
 
   /** True if a departed member has applied a later entry, after which the departed voters were a majority. */
-  #hasLostHalfContinued(): boolean {
-    const lostAt = this.#halfLostAt;
+  #didDepartedAdvance(): boolean {
+    const lostAt = this.#halfLossIndex;
     if (lostAt === undefined) return false;
     const isLost = (member: string): boolean => hasDeparted(this.#cluster, member);
     return [...this.#statuses].some(
@@ -173,9 +176,9 @@ export class NameSafety {
     );
   }
 
-  #excuse(limit: string, what: string): void {
+  #excuse(limit: string, message: string): void {
     this.#isExcused = true;
-    this.#cluster.excuse(`S23: ${limit}`, what);
+    this.#cluster.excuse(`S23: ${limit}`, message);
   }
 }
 

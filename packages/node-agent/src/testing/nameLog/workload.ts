@@ -2,14 +2,14 @@
 import { type Checker, type FaultEvent, Random, type World } from '@hedgerow/core/testing';
 import { afterLogMs } from './clock.ts';
 import { Devices } from './devices.ts';
-import { whyNotServed } from './liveness.ts';
+import { checkLiveness } from './liveness.ts';
 import { devicePool } from './pool.ts';
 import type { NameReplica } from './replica.ts';
 import { NameReplicas } from './replicas.ts';
 import { NameSafety } from './safety.ts';
 
 /** The mean time between two calls in the cluster, in milliseconds of the log's clock. */
-const pauseMs = 400;
+const meanCallIntervalMs = 400;
 
 const runs = new WeakMap<World, { readonly replicas: NameReplicas; readonly devices: Devices }>();
 
@@ -28,16 +28,16 @@ export const sharedNames: FaultEvent = {
     const safety = new NameSafety(cluster);
     const replicas = new NameReplicas(cluster, safety);
     const devices = new Devices(safety, random);
-    const act = (): void => {
+    const tick = (): void => {
       const running = replicas.running();
       for (const replica of running) replica.resume();
-      const called = running[random.below(Math.max(1, running.length))];
-      if (called) devices.call(called);
-      if (called && cluster.healedAtMs !== undefined) recoverIfLost(called);
-      afterLogMs(cluster, random.below(2 * pauseMs), act);
+      const target = running[random.below(Math.max(1, running.length))];
+      if (target) devices.call(target);
+      if (target && cluster.healedAtMs !== undefined) recoverIfLost(target);
+      afterLogMs(cluster, random.below(2 * meanCallIntervalMs), tick);
     };
     runs.set(cluster, { replicas, devices });
-    act();
+    tick();
     return `devices allocate names of ${devicePool.name} on all nodes`;
   },
 };
@@ -54,7 +54,7 @@ export function sharedNamesServed(): Checker {
     says: 'the name log serves on every member, and its voters follow the membership',
     settled(cluster) {
       const run = runs.get(cluster);
-      return run && whyNotServed(cluster, run.replicas.running(), run.devices.confirmedMs);
+      return run && checkLiveness(cluster, run.replicas.running(), run.devices.confirmedMs);
     },
   };
 }
