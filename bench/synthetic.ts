@@ -71,7 +71,7 @@ export async function founderTransport(
       onDisconnected: noop,
       onMessage: onMessage ?? noop,
       onKeys: noop,
-      whyNot: () => '',
+      rejectionReason: () => '',
       onJoin: () => ({ kind: 'elsewhere', dial: [] }),
       checkGossip: (from, update) => {
         onMessage?.(from, { type: 'syncUpdate', update, more: false });

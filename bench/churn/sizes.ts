@@ -8,7 +8,7 @@ import type { Place, Update } from '../../packages/core/src/replica/index.ts';
 import { encodeUpdate } from '../../packages/core/src/replica/wire.ts';
 import { must } from '../../packages/core/src/result.ts';
 import type { Disk } from '../../packages/core/src/testing/index.ts';
-import { Squeezer } from '../../packages/node-agent/src/transport/squeeze.ts';
+import { Compressor } from '../../packages/node-agent/src/transport/squeeze.ts';
 
 /** The CBOR library is a dependency of core alone. */
 const cborg = new URL('../../packages/core/node_modules/cborg/cborg.js', import.meta.url);
@@ -18,7 +18,7 @@ const { decode, encode } = (await import(cborg.href)) as {
 };
 
 const network = `sha256:${'0'.repeat(64)}`;
-const compressor = new Squeezer(network);
+const compressor = new Compressor(network);
 
 const sha512 = (seed: string | Uint8Array): Buffer => createHash('sha512').update(seed).digest();
 const names = new Map<string, string>();

@@ -8,7 +8,7 @@ import type { Place, Update, Vector } from '../../packages/core/src/replica/inde
 import { encodeUpdate, encodeVector, type Struct } from '../../packages/core/src/replica/wire.ts';
 import type { Parcel } from '../../packages/core/src/testing/index.ts';
 import { gossipTopic } from '../../packages/node-agent/src/transport/protocols.ts';
-import { Squeezer } from '../../packages/node-agent/src/transport/squeeze.ts';
+import { Compressor } from '../../packages/node-agent/src/transport/squeeze.ts';
 
 type Message = Extract<Parcel, { message: unknown }>['message'];
 
@@ -36,13 +36,13 @@ export class TrafficCounter {
   isOn = true;
   readonly kinds = new Map<string, Traffic>();
   private readonly network: NetworkId;
-  private readonly squeezer: Squeezer;
+  private readonly squeezer: Compressor;
   private readonly structs = new WeakMap<Place, Struct>();
   private readonly updates = new WeakMap<Update, number>();
 
   constructor(network: NetworkId) {
     this.network = network;
-    this.squeezer = new Squeezer(network);
+    this.squeezer = new Compressor(network);
   }
 
   readonly add = (parcel: Parcel): void => {

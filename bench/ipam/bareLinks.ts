@@ -6,7 +6,7 @@ import { createInterface } from 'node:readline';
 import { must } from '@hedgerow/core';
 import type { Message } from '../../packages/core/src/nameLog/messages.ts';
 import { decodeMessage, encodeMessage } from '../../packages/core/src/nameLog/wire.ts';
-import { started } from '../../packages/node-agent/src/transport/testPeers.ts';
+import { startPeer } from '../../packages/node-agent/src/transport/testPeers.ts';
 
 export type Send = (message: Message) => void;
 
@@ -37,13 +37,13 @@ async function tcp(receive: Send): Promise<Link> {
 
 /** The agent's transport and the name log's codec. */
 async function libp2p(receive: Send, replica: number): Promise<Link> {
-  const { transport } = await started(replica, {
+  const { transport } = await startPeer(replica, {
     handlers: {
       onConnected: () => {},
       onDisconnected: () => {},
       onMessage: () => {},
       onKeys: () => {},
-      whyNot: () => '',
+      rejectionReason: () => '',
       checkGossip: () => 'ignore',
       onJoin: () => ({ kind: 'refused', code: 'closed', message: 'This is a benchmark.' }),
       onNameLog: (_, frame) => receive(decodeMessage(frame) as Message),

@@ -14,7 +14,7 @@ type Build = typeof today;
 
 /** A node with gossip and nothing else, so that anti-entropy cannot hide a loss. */
 async function gossiper(build: Build, n: number) {
-  const where = { listen: peers.anywhere, advertise: [], limits: build.defaultLimits };
+  const where = { listen: peers.anyLoopbackPort, advertise: [], limits: build.defaultLimits };
   const options = { key: peers.keyOf(n), keys: () => [peers.psk], onWrongKey: () => {}, ...where };
   const node = await build.createNode(
     options,
@@ -23,7 +23,7 @@ async function gossiper(build: Build, n: number) {
   peers.closeLater(async () => node.stop());
   await node.start();
   const heard: string[] = [];
-  const squeezer = new build.Squeezer(peers.network);
+  const squeezer = new build.Compressor(peers.network);
   const publish = build.startGossip(node.services.gossip, squeezer, (_from, update) => {
     heard.push(new TextDecoder().decode(update));
     return 'accept';

@@ -1,7 +1,7 @@
 // A pause or a partition can be long enough to lose the notice of a key rotation, and too short to end a connection.
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, expect, it } from 'vitest';
-import { allowedMs } from '../../packages/node-agent/src/transport/protocols.ts';
+import { roundTripsTimeoutMs } from '../../packages/node-agent/src/transport/protocols.ts';
 import { createCleanup } from '../support/cleanup.ts';
 import { createHostCluster, type HostNode } from '../support/hostCluster.ts';
 import { requires } from '../support/requires.ts';
@@ -18,7 +18,7 @@ it.skipIf(requires({ root: true, netns: true, binaries: ['ip'] }))(
     process.kill(agent.pid, 'SIGSTOP');
     await node.json('key', 'rotate');
     // Stay paused until the sender has abandoned the notice.
-    await sleep(allowedMs(2) + 200);
+    await sleep(roundTripsTimeoutMs(2) + 200);
     process.kill(agent.pid, 'SIGCONT');
     const ended = await until('the rotation ends', () => node.json('key', 'rotate', '--end'));
     expect(ended).toMatchObject({ keys: 1, lacking: [] });

@@ -19,7 +19,7 @@ import { readMessages } from '../../../packages/node-agent/src/transport/inbox.t
 import { parseDialAddress } from '../../../packages/node-agent/src/transport/multiaddrs.ts';
 import { createNode, defaultLimits } from '../../../packages/node-agent/src/transport/node.ts';
 import { directProtocol } from '../../../packages/node-agent/src/transport/protocols.ts';
-import { Squeezer } from '../../../packages/node-agent/src/transport/squeeze.ts';
+import { Compressor } from '../../../packages/node-agent/src/transport/squeeze.ts';
 import type { Attack, Order } from './attack.ts';
 
 type Node = Awaited<ReturnType<typeof createNode>>;
@@ -69,7 +69,7 @@ export async function createThief({
   const updates: Uint8Array[] = [];
   // Agents send `hello` to every peer, and their entries to members.
   const listen: Parameters<Node['handle']>[1] = (stream) =>
-    void readMessages(stream, Promise.resolve(true), new Squeezer(network), (message) => {
+    void readMessages(stream, Promise.resolve(true), new Compressor(network), (message) => {
       const helloProof = message.type === 'hello' ? message.proof : undefined;
       const update = message.type === 'syncUpdate' ? message.update : helloProof;
       if (update !== undefined && updates.length < maxUpdates) updates.push(update as Uint8Array);

@@ -16,7 +16,7 @@ import {
   network,
   type Peer,
   psk,
-  started,
+  startPeer,
 } from './testPeers.ts';
 
 afterEach(closeAll);
@@ -29,18 +29,18 @@ async function telling(n: number, told: string | undefined, admits = true): Prom
     onConnected: () => {},
     onDisconnected: () => {},
     onMessage: () => {},
-    whyNot: () => '',
+    rejectionReason: () => '',
     onKeys: () => {},
     checkGossip: () => 'ignore' as const,
     onJoin: () => ({ kind: 'refused', code: 'no', message: 'no' }) as const,
     onAlarmsQuery: () => (told === undefined ? undefined : bytes('no alarms')),
     onStatusQuery: () => (told === undefined ? undefined : bytes(told)),
   };
-  return started(n, { handlers, admits: () => admits });
+  return startPeer(n, { handlers, admits: () => admits });
 }
 
 it("a usage query returns a connected member's reply, and nothing for a silent or unknown member", async () => {
-  const requester = await started(1);
+  const requester = await startPeer(1);
   const well = await telling(2, 'I am well');
   const silent = await telling(3, undefined);
   await connect(requester, well);
@@ -52,14 +52,14 @@ it("a usage query returns a connected member's reply, and nothing for a silent o
 
 it('a node of a large cluster connects to a member on demand to query its alarms', async () => {
   const well = await telling(2, 'I am well');
-  const requester = await started(1, { placesOf: () => well.transport.addresses() });
+  const requester = await startPeer(1, { lookUpAddresses: () => well.transport.addresses() });
   await expect
     .poll(() => requester.transport.queryAlarms(well.member), { timeout: 30_000 })
     .toEqual(bytes('no alarms'));
 });
 
 it('a member that exceeds the rate limit gets no reply, and others still do', async () => {
-  const [greedy, modest] = [await bareNode(1), await started(3)];
+  const [greedy, modest] = [await bareNode(1), await startPeer(3)];
   const well = await telling(2, 'I am well');
   await greedy.dial(well.transport.addresses().map((address) => multiaddr(address)));
   await connect(modest, well);

@@ -3,26 +3,26 @@
 
 import { lpStream, RateLimiter } from '@libp2p/utils';
 import type { Libp2p } from 'libp2p';
-import { aboutRules } from './exchanges.ts';
+import { statusRules } from './exchanges.ts';
 import type { MembershipCheck } from './gate.ts';
 
-const { streams, rate, timeoutMs } = aboutRules;
+const { streams, rate, timeoutMs } = statusRules;
 
 /** Answers members' queries on `protocol` with the result of `answer`. */
-export async function handleAbout(
+export async function handleStatusQueries(
   node: Libp2p,
   protocol: string,
   membership: MembershipCheck,
   answer: () => Uint8Array | undefined | Promise<Uint8Array | undefined>,
 ): Promise<void> {
-  const answers = new RateLimiter(rate);
+  const limiter = new RateLimiter(rate);
   await node.handle(
     protocol,
     async (stream, { remotePeer }) => {
       try {
         const requester = remotePeer.toString();
         if (!membership.admits(requester)) throw new Error('the peer is not a member');
-        answers.consume(requester);
+        limiter.consume(requester);
         const reply = await answer();
         if (reply === undefined) throw new Error('there is no report to send');
         const signal = AbortSignal.timeout(timeoutMs);

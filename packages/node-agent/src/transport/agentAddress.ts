@@ -17,7 +17,7 @@ import { and, fmt, optional, or, value } from '@multiformats/multiaddr-matcher/u
 
 const hostCodes = [CODE_IP4, CODE_IP6, CODE_DNS, CODE_DNS4, CODE_DNS6];
 const host = or(...hostCodes.map((code) => value(code)));
-const shape = fmt(and(host, value(CODE_TCP), optional(value(CODE_P2P))));
+const addressMatcher = fmt(and(host, value(CODE_TCP), optional(value(CODE_P2P))));
 
 /** The default listen addresses. On a host without IPv6, libp2p continues with the first alone. */
 export const defaultListen: readonly string[] = ['/ip4/0.0.0.0/tcp/4710', '/ip6/::/tcp/4710'];
@@ -29,11 +29,11 @@ const maxLength = 400;
 export function parseAgentAddress(text: string): Multiaddr {
   if (text.length > maxLength) throw new Error('it is too long');
   const address = multiaddr(text);
-  if (shape.exactMatch(address)) return address;
+  if (addressMatcher.exactMatch(address)) return address;
   throw new Error('it is not TCP, or the port is followed by something other than a member id');
 }
 
 /** The id at the end of an address of an agent, as it is written there. */
-export function writtenMember(address: Multiaddr): string | undefined {
+export function memberIdOf(address: Multiaddr): string | undefined {
   return address.getComponents().find(({ code }) => code === CODE_P2P)?.value;
 }

@@ -1,11 +1,11 @@
 // The protocols that use their own streams, apart from the reducer's messages: joins, notices and queries.
 import type { Libp2p } from 'libp2p';
 import { reportBug } from '../support/bugs.ts';
-import { handleAbout } from './aboutExchange.ts';
+import { handleStatusQueries } from './aboutExchange.ts';
 import { hostOf } from './dial.ts';
 import type { MembershipCheck } from './gate.ts';
 import { answerJoin } from './joinExchange.ts';
-import { takeNotices } from './notices.ts';
+import { handleNotices } from './notices.ts';
 import {
   type Exchange,
   exchangeProtocol,
@@ -17,7 +17,7 @@ import { handlePolls } from './replicaPoll.ts';
 import type { TransportOptions } from './types.ts';
 
 /** Registers the handlers for joins, notices and queries. */
-export async function answerStreams(
+export async function registerStreamHandlers(
   node: Libp2p,
   { network, handlers, polls }: Pick<TransportOptions, 'network' | 'handlers' | 'polls'>,
   membership: MembershipCheck,
@@ -29,12 +29,14 @@ export async function answerStreams(
   });
   if (polls) await handlePolls(node, polls);
   const protocol = (exchange: Exchange): string => exchangeProtocol(network, exchange);
-  await takeNotices(node, protocol('keys'), membership, handlers.onKeys);
-  await takeNotices(node, protocol('leave'), membership, (_, order) => handlers.onOrdered?.(order));
-  await handleAbout(node, protocol('about'), membership, () => handlers.onStatusQuery?.());
-  await handleAbout(node, protocol('alarms'), membership, () => handlers.onAlarmsQuery?.());
-  await handleAbout(node, protocol('routes'), membership, () => handlers.onRoutesQuery?.());
-  await handleAbout(node, protocol('health'), membership, () => handlers.onHealthQuery?.());
-  await handleAbout(node, protocol('look'), membership, () => handlers.onScanRequest?.());
+  await handleNotices(node, protocol('keys'), membership, handlers.onKeys);
+  await handleNotices(node, protocol('leave'), membership, (_, order) =>
+    handlers.onLeaveOrder?.(order),
+  );
+  await handleStatusQueries(node, protocol('about'), membership, () => handlers.onStatusQuery?.());
+  await handleStatusQueries(node, protocol('alarms'), membership, () => handlers.onAlarmsQuery?.());
+  await handleStatusQueries(node, protocol('routes'), membership, () => handlers.onRoutesQuery?.());
+  await handleStatusQueries(node, protocol('health'), membership, () => handlers.onHealthQuery?.());
+  await handleStatusQueries(node, protocol('look'), membership, () => handlers.onScanRequest?.());
   await handleQueries(node, protocol('addresses'), membership, handlers);
 }

@@ -9,7 +9,7 @@ import { joinProtocol, joinWithLevelProtocol } from './protocols.ts';
 import type { JoinQuestion } from './types.ts';
 
 /** The maximum number of addresses to try, including those in the token. */
-const maxPlaces = 64;
+const maxAddresses = 64;
 
 /** The arguments of `requestJoin`. */
 interface RequestJoinOptions {
@@ -27,13 +27,13 @@ interface RequestJoinOptions {
 
 /** A refusal, with the address of the member that sent it. */
 interface MemberRefusal extends Refusal {
-  readonly place?: string;
+  readonly address?: string;
 }
 
 /** The outcome at one address. `isDefinite` marks a definite refusal, as opposed to a failure to communicate. */
-type Answered =
+type JoinOutcome =
   | { readonly welcome: Welcome }
-  | { readonly elsewhere: readonly string[] }
+  | { readonly referrals: readonly string[] }
   | { readonly refusal: MemberRefusal; readonly isDefinite: boolean };
 
 /**
@@ -53,29 +53,29 @@ export async function requestJoin(
     limits: defaultLimits,
     onWrongKey: () => {},
   });
-  const places = [...options.dial];
+  const addresses = [...options.dial];
   const contacted = new Set<string>();
   const refusals: MemberRefusal[] = [];
   const failures: MemberRefusal[] = [];
-  let isSentOn = false;
+  let wasReferred = false;
   try {
     await node.start();
-    for (const place of places) {
-      const answered = await requestAtAddress(node, place, options, contacted);
+    for (const address of addresses) {
+      const outcome = await requestAtAddress(node, address, options, contacted);
       if (options.signal?.aborted) break;
-      if (answered === undefined) continue;
-      if ('welcome' in answered) return ok(answered.welcome);
-      if ('refusal' in answered) (answered.isDefinite ? refusals : failures).push(answered.refusal);
+      if (outcome === undefined) continue;
+      if ('welcome' in outcome) return ok(outcome.welcome);
+      if ('refusal' in outcome) (outcome.isDefinite ? refusals : failures).push(outcome.refusal);
       else {
-        isSentOn = true;
-        places.push(...newOf(answered.elsewhere, places));
+        wasReferred = true;
+        addresses.push(...newAddresses(outcome.referrals, addresses));
       }
     }
   } finally {
     await node.stop();
   }
   if (options.signal?.aborted) return { ok: false, error: { ...abortedRefusal, isUnheard: true } };
-  const why = summary(refusals, failures, isSentOn);
+  const why = summarizeRefusals(refusals, failures, wasReferred);
   return { ok: false, error: { ...why, isUnheard: refusals.length === 0 } };
 }
 
@@ -86,8 +86,10 @@ const abortedRefusal: Refusal = {
     'Cannot join: the caller stopped waiting for an answer. You can retry with the same token.',
 };
 
-function newOf(referred: readonly string[], known: readonly string[]): readonly string[] {
-  return referred.filter((place) => !known.includes(place)).slice(0, maxPlaces - known.length);
+function newAddresses(referred: readonly string[], known: readonly string[]): readonly string[] {
+  return referred
+    .filter((address) => !known.includes(address))
+    .slice(0, maxAddresses - known.length);
 }
 
 /**
@@ -96,24 +98,26 @@ function newOf(referred: readonly string[], known: readonly string[]): readonly 
  */
 function messagesOf(errors: readonly MemberRefusal[]): string {
   const all = new Map(errors.map((each) => [each.message, each]));
-  const isOne = all.size === 1;
+  const isSingle = all.size === 1;
   return [...all.values()]
-    .map(({ message, place }) => (isOne || place === undefined ? message : `${place}: ${message}`))
-    .join(isOne ? '' : '\n  ');
+    .map(({ message, address }) =>
+      isSingle || address === undefined ? message : `${address}: ${message}`,
+    )
+    .join(isSingle ? '' : '\n  ');
 }
 
 /**
  * Builds the refusal of a join from the members' refusals (`refusals`) or, if there are none, from the failed connections.
- * `isSentOn` is true if a member that may not admit nodes referred this node to other members.
+ * `wasReferred` is true if a member that may not admit nodes referred this node to other members.
  */
-function summary(
+function summarizeRefusals(
   refusals: readonly MemberRefusal[],
   failures: readonly MemberRefusal[],
-  isSentOn: boolean,
+  wasReferred: boolean,
 ): Refusal {
   const errors = refusals.length > 0 ? refusals : failures;
   const messages = messagesOf(errors);
-  if (refusals.length > 0 || !isSentOn) {
+  if (refusals.length > 0 || !wasReferred) {
     const code = errors.at(-1)?.code ?? 'bad-address';
     const message = `Cannot join: ${messages || 'there is no address to connect to.'}`;
     if (refusals.length > 0 || errors.length === 0) return { code, message };
@@ -134,33 +138,33 @@ function summary(
 /** Sends the join request to the member at this address. Undefined if that member already answered at another address. */
 async function requestAtAddress(
   node: Libp2p,
-  place: string,
+  address: string,
   { question, beforeRequest, signal }: RequestJoinOptions,
   contacted: Set<string>,
-): Promise<Answered | undefined> {
-  const parsed = parseDialAddress(place);
+): Promise<JoinOutcome | undefined> {
+  const parsed = parseDialAddress(address);
   if (!parsed.ok) return { refusal: parsed.error, isDefinite: false };
   const dialOptions = signal === undefined ? {} : { signal };
   try {
     const connection = await node.dial(parsed.value.address, dialOptions);
     const member = connection.remotePeer.toString();
     if (contacted.has(member)) return undefined;
-    const able = beforeRequest();
-    if (!able.ok) return { refusal: able.error, isDefinite: true };
+    const prepared = beforeRequest();
+    if (!prepared.ok) return { refusal: prepared.error, isDefinite: true };
     const stream = await connection.newStream([joinWithLevelProtocol, joinProtocol], dialOptions);
     const answer = await sendJoinRequest(stream, question);
     await connection.close();
     if (!answer.ok) {
       const { code, message } = answer.error;
       const isDefinite = code === 'other-network';
-      return { refusal: { code, message: `${place}: ${message}` }, isDefinite };
+      return { refusal: { code, message: `${address}: ${message}` }, isDefinite };
     }
     contacted.add(member);
     if (answer.value.kind === 'welcome') return { welcome: answer.value };
-    if (answer.value.kind === 'elsewhere') return { elsewhere: answer.value.dial };
+    if (answer.value.kind === 'elsewhere') return { referrals: answer.value.dial };
     const { code, message } = answer.value;
-    return { refusal: { code, message, place }, isDefinite: true };
+    return { refusal: { code, message, address }, isDefinite: true };
   } catch (error) {
-    return { refusal: explainDial(error, place), isDefinite: false };
+    return { refusal: explainDial(error, address), isDefinite: false };
   }
 }

@@ -7,10 +7,10 @@ import { expect, test, vi } from 'vitest';
 import { syncTimes } from '../support/timings.ts';
 import { readMessages } from './inbox.ts';
 import { createOutbox } from './outbox.ts';
-import { Squeezer } from './squeeze.ts';
+import { Compressor } from './squeeze.ts';
 import { watchedMuxer } from './watchedMuxer.ts';
 
-const squeezer = new Squeezer('0'.repeat(64));
+const squeezer = new Compressor('0'.repeat(64));
 
 /** A reader, and a function that makes `count` short messages arrive at once and returns their size in bytes. */
 async function reading(onMessage?: () => void) {

@@ -2,11 +2,11 @@
 
 import { RateLimiter } from '@libp2p/utils';
 import { nextTurn } from '../support/turns.ts';
-import { Doorkeeper } from './doorkeeper.ts';
+import { ConnectionAdmission } from './doorkeeper.ts';
 import { MembershipCheck } from './gate.ts';
 import { gossipService } from './gossip.ts';
 import { Libp2pTransport } from './libp2pTransport.ts';
-import { sparingLog } from './sparingLog.ts';
+import { rateLimitedLog } from './sparingLog.ts';
 import type { Transport, TransportOptions } from './types.ts';
 
 /** A peer with a wrong key keeps retrying, so each host is logged only once in this many seconds. */
@@ -26,14 +26,14 @@ export async function createTransport(options: TransportOptions): Promise<Transp
   await nextTurn();
   const { createNode, defaultLimits } = await import('./node.ts');
   await nextTurn();
-  const log = sparingLog(options.log ?? (() => {}));
+  const log = rateLimitedLog(options.log ?? (() => {}));
   const limits = { ...defaultLimits, ...options.limits };
   const wrongKeyLimiter = new RateLimiter({ points: 1, duration: wrongKeyLogSeconds });
   const membership = new MembershipCheck(options.admits ?? (() => true), options.isGuest);
-  const doorkeeper = new Doorkeeper(limits, membership);
+  const admission = new ConnectionAdmission(limits, membership);
   const node = await createNode(
     {
-      gater: doorkeeper.gater(),
+      gater: admission.gater(),
       key: options.key,
       keys: options.keys,
       pollKey: options.polls?.keys.psk,
@@ -48,5 +48,5 @@ export async function createTransport(options: TransportOptions): Promise<Transp
     },
     gossipService(membership),
   );
-  return new Libp2pTransport(options, node, limits, log, doorkeeper);
+  return new Libp2pTransport(options, node, limits, log, admission);
 }

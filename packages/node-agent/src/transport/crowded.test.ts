@@ -1,6 +1,6 @@
 // A node among more members than it may be connected to, and one that runs for long.
 import { afterEach, describe, expect, it, vi } from 'vitest';
-import { bytes, closeAll, connect, type Peer, resend, started, until } from './testPeers.ts';
+import { bytes, closeAll, connect, type Peer, resend, startPeer, until } from './testPeers.ts';
 
 afterEach(async () => {
   vi.useRealTimers();
@@ -8,7 +8,7 @@ afterEach(async () => {
 });
 
 const some = (count: number, first: number): Promise<Peer[]> =>
-  Promise.all(Array.from({ length: count }, (_, at) => started(first + at)));
+  Promise.all(Array.from({ length: count }, (_, at) => startPeer(first + at)));
 const placesAmong = (all: readonly Peer[]) => (member: string) =>
   all.find((each) => each.member === member)?.transport.addresses();
 
@@ -16,7 +16,7 @@ describe('a node at its connection limit', () => {
   it('reaches further members, as in a census, by closing idle on-demand connections', async () => {
     const others = await some(6, 2);
     const limits = { maxOnDemand: 2, idleMs: 3_600_000 };
-    const heir = await started(1, { placesOf: placesAmong(others), limits });
+    const heir = await startPeer(1, { lookUpAddresses: placesAmong(others), limits });
     for (const { member, messages } of others) {
       await expect
         .poll(() => {
@@ -29,7 +29,7 @@ describe('a node at its connection limit', () => {
   });
 
   it('still accepts its chosen peers, and refuses other members', async () => {
-    const full = await started(1, { limits: { maxConnections: 2 } });
+    const full = await startPeer(1, { limits: { maxConnections: 2 } });
     const [one, other, late, guardian] = (await some(4, 2)) as [Peer, Peer, Peer, Peer];
     full.transport.setPeers([{ member: guardian.member, dial: [] }]);
     for (const each of [one, other]) await connect(full, each);

@@ -1,7 +1,7 @@
 import { multiaddr } from '@multiformats/multiaddr';
 import { describe, expect, it } from 'vitest';
 import { createKey } from '../identity/keys/index.ts';
-import { dialPlaces, isOwnPlace } from './dial.ts';
+import { dialAddresses, isOwnAddress } from './dial.ts';
 import { explainDial } from './failures.ts';
 
 const [self, other] = [createKey().member, createKey().member];
@@ -15,7 +15,7 @@ function failing(...errors: readonly Error[]) {
     tried.push(...(places as readonly unknown[]).map(String));
     throw errors.length === 1 ? errors[0] : new AggregateError(errors);
   };
-  return { tried, node: { dial } as Parameters<typeof dialPlaces>[0] };
+  return { tried, node: { dial } as Parameters<typeof dialAddresses>[0] };
 }
 
 function placesOf(member: string, ...hosts: readonly string[]) {
@@ -26,20 +26,20 @@ describe('dialling a member', () => {
   it('skips addresses that lead to this node, and reports the failure of the others', async () => {
     const { node, tried } = failing(new Error('connect ECONNREFUSED'));
     const places = placesOf(other, '127.0.0.1', '192.0.2.2');
-    const dialled = await dialPlaces(node, places, { self, listen }, own);
+    const dialled = await dialAddresses(node, places, { self, listen }, own);
     expect(tried).toEqual([String(places[1])]);
     expect(dialled).toMatchObject({ error: { code: 'refused' } });
   });
 
   it('whose only address belongs to this host fails with advice to set advertise', async () => {
     const { node, tried } = failing(new Error('never'));
-    const dialled = await dialPlaces(node, placesOf(other, '127.0.0.1'), { self, listen }, own);
+    const dialled = await dialAddresses(node, placesOf(other, '127.0.0.1'), { self, listen }, own);
     expect(tried).toEqual([]);
     expect(dialled).toMatchObject({
       error: { code: 'same-address', message: expect.stringContaining('`advertise`') },
     });
     const unnamed = [multiaddr('/ip4/127.0.0.1/tcp/4710')];
-    expect(await dialPlaces(node, unnamed, { self, listen }, own)).toMatchObject({
+    expect(await dialAddresses(node, unnamed, { self, listen }, own)).toMatchObject({
       error: { code: 'self' },
     });
   });
@@ -68,7 +68,7 @@ describe('the reason of a failed dial', () => {
 
 describe('a dial address leads to this node itself', () => {
   const leadsBack = (address: string, ...on: readonly string[]): boolean =>
-    isOwnPlace(multiaddr(address), on.length > 0 ? on : listen, own);
+    isOwnAddress(multiaddr(address), on.length > 0 ? on : listen, own);
 
   it('if it belongs to this host, and has the port and family of a wildcard listener', () => {
     expect(leadsBack('/ip4/192.0.2.1/tcp/4710')).toBe(true);

@@ -6,10 +6,10 @@ import type { MemberId } from '@hedgerow/core/crypto';
 import type { PeerId } from '@libp2p/interface';
 import { type Multiaddr, multiaddr } from '@multiformats/multiaddr';
 import type { Libp2p } from 'libp2p';
-import { writtenMember } from './agentAddress.ts';
+import { memberIdOf } from './agentAddress.ts';
 import { explainDial, SameAddressError } from './failures.ts';
-import { dialMs } from './protocols.ts';
-import { withinStretched } from './stretch.ts';
+import { dialTimeoutMs } from './protocols.ts';
+import { withAdaptiveTimeout } from './stretch.ts';
 import type { DialFault } from './types.ts';
 
 /** The node that dials. */
@@ -20,25 +20,25 @@ interface Dialler {
 }
 
 /** Dials the addresses in order until one answers, skipping those that lead to this node. */
-export async function dialPlaces(
+export async function dialAddresses(
   node: Pick<Libp2p, 'dial'>,
-  places: readonly Multiaddr[],
+  addresses: readonly Multiaddr[],
   { self, listen }: Dialler,
-  own: ReadonlySet<string> = ownAddresses(),
+  localIps: ReadonlySet<string> = ownAddresses(),
 ): Promise<Result<PeerId, Refusal<DialFault>>> {
-  const others = places.filter((place) => !isOwnPlace(place, listen, own));
-  const tried = others.length > 0 ? others : places;
+  const others = addresses.filter((address) => !isOwnAddress(address, listen, localIps));
+  const candidates = others.length > 0 ? others : addresses;
   try {
     if (others.length === 0) {
-      const isMember = places.some((place) => writtenMember(place) !== undefined);
+      const isMember = addresses.some((address) => memberIdOf(address) !== undefined);
       throw isMember ? new SameAddressError() : new Error('dial self');
     }
-    const { remotePeer } = await withinStretched(dialMs, (signal) =>
+    const { remotePeer } = await withAdaptiveTimeout(dialTimeoutMs, (signal) =>
       node.dial([...others], { signal }),
     );
     return ok(remotePeer);
   } catch (error) {
-    return { ok: false, error: explainDial(error, tried.map(String), self) };
+    return { ok: false, error: explainDial(error, candidates.map(String), self) };
   }
 }
 
@@ -48,15 +48,15 @@ export async function dialPlaces(
  */
 export async function dialWithEachKey(
   node: Pick<Libp2p, 'dial'>,
-  places: readonly string[],
+  texts: readonly string[],
   dialler: Dialler,
-  keys: number,
-): ReturnType<typeof dialPlaces> {
-  const addresses = places.map((place) => multiaddr(place));
-  let dialled = await dialPlaces(node, addresses, dialler);
-  for (let tried = 1; tried < keys; tried += 1) {
+  keyCount: number,
+): ReturnType<typeof dialAddresses> {
+  const addresses = texts.map((address) => multiaddr(address));
+  let dialled = await dialAddresses(node, addresses, dialler);
+  for (let candidates = 1; candidates < keyCount; candidates += 1) {
     if (dialled.ok || dialled.error.code !== 'wrong-key') break;
-    dialled = await dialPlaces(node, addresses, dialler);
+    dialled = await dialAddresses(node, addresses, dialler);
   }
   return dialled;
 }
@@ -88,20 +88,22 @@ export function ownAddresses(): ReadonlySet<string> {
 }
 
 /**
- * True if dialling `address` would reach this agent itself, given its `listen` multiaddrs and the host's `own`
+ * True if dialling `address` would reach this agent itself, given its `listen` multiaddrs and the host's `localIps`
  * addresses. That happens when another member advertises an address that this host also has on some interface.
  */
-export function isOwnPlace(
+export function isOwnAddress(
   address: Multiaddr,
   listen: readonly string[],
-  own: ReadonlySet<string>,
+  localIps: ReadonlySet<string>,
 ): boolean {
   const [, family, host = '', , port] = address.toString().split('/');
   if (family !== 'ip4' && family !== 'ip6') return false;
   return listen.some((each) => {
-    const [, , listened = '', , listenedPort] = each.split('/');
-    if (port !== listenedPort) return false;
-    if (!unspecified.test(listened)) return host === listened;
-    return host.includes(':') === listened.includes(':') && (own.has(host) || loopback.test(host));
+    const [, , listenHost = '', , listenPort] = each.split('/');
+    if (port !== listenPort) return false;
+    if (!unspecified.test(listenHost)) return host === listenHost;
+    return (
+      host.includes(':') === listenHost.includes(':') && (localIps.has(host) || loopback.test(host))
+    );
   });
 }

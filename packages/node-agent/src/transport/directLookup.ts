@@ -16,15 +16,15 @@ export async function lookUpDirectly(
     addresses
       .map((address) => ({ address, family: isIP(address) }))
       .filter((each) => each.family !== 0 && (!family || each.family === family));
-  const lines = linesOf('/etc/hosts').filter((words) => words.includes(host.toLowerCase()));
+  const lines = readFields('/etc/hosts').filter((words) => words.includes(host.toLowerCase()));
   const known = usable([host, ...lines.map(([address = '']) => address)]);
   if (known.length > 0) return known;
   const resolver = new Resolver({ timeout: timeoutMs, tries: 1 });
   for (const name of searchedNames(host)) {
     const answers = await Promise.allSettled([resolver.resolve4(name), resolver.resolve6(name)]);
     const found = usable(answers.flatMap((each) => ('value' in each ? each.value : [])));
-    const isSilent = answers.some((each) => 'reason' in each && each.reason.code === 'ETIMEOUT');
-    if (found.length > 0 || isSilent) return found;
+    const hasTimedOut = answers.some((each) => 'reason' in each && each.reason.code === 'ETIMEOUT');
+    if (found.length > 0 || hasTimedOut) return found;
   }
   return [];
 }
@@ -32,7 +32,7 @@ export async function lookUpDirectly(
 /** The names to ask for, in the order of resolv.conf(5). Node's resolver does not apply the search list. */
 function searchedNames(host: string): readonly string[] {
   if (host.endsWith('.')) return [host];
-  const lines = linesOf('/etc/resolv.conf');
+  const lines = readFields('/etc/resolv.conf');
   const [, ...domains] = lines.findLast(([key]) => key === 'search' || key === 'domain') ?? [];
   const minDots = Number(/\bndots:(\d+)/.exec(lines.join())?.[1] ?? 1);
   const searched = domains.map((domain) => `${host}.${domain}`);
@@ -40,7 +40,7 @@ function searchedNames(host: string): readonly string[] {
 }
 
 /** The words of each line in lower case, without comments. */
-function linesOf(path: string): readonly (readonly string[])[] {
+function readFields(path: string): readonly (readonly string[])[] {
   const text = textOrEmpty(path)
     .toLowerCase()
     .replace(/[#;].*/g, '');

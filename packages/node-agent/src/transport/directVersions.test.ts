@@ -2,7 +2,7 @@ import type { Message } from '@hedgerow/core/cluster';
 import { decodeMessage, encodeMessage } from '@hedgerow/core/codec';
 import { afterEach, expect, it } from 'vitest';
 import { type DirectVersion, directVersions, version9, version10 } from './directVersions.ts';
-import { closeAll, connect, type Peer, resend, started, until } from './testPeers.ts';
+import { closeAll, connect, type Peer, resend, startPeer, until } from './testPeers.ts';
 
 afterEach(closeAll);
 
@@ -18,8 +18,8 @@ const next: DirectVersion = {
     bytes.length === 1 ? { ok: true, value: novelty } : decodeMessage(bytes.subarray(1)),
 };
 
-const upgraded = (n: number) => started(n, { versions: [next, version9] });
-const released = (n: number) => started(n, { versions: [version9] });
+const upgraded = (n: number) => startPeer(n, { versions: [next, version9] });
+const released = (n: number) => startPeer(n, { versions: [version9] });
 const receivedBy = ({ messages }: Peer) => messages.map(({ message }) => message);
 
 it('the agent speaks protocol versions 9 to 15', () => {

@@ -41,48 +41,48 @@ const typesOfVersion9: ReadonlySet<string> = new Set([
 ]);
 
 /** Returns the message without the fields that protocol versions after 9 added. */
-function inVersion9(message: Message): Message {
+function toVersion9(message: Message): Message {
   if (message.type !== 'request') return message;
   const { isWaiting: _, ...request } = message;
   return request;
 }
 
 /** Removes the field `awaitsOperator` from a `hello`, because version 14 lacks it. */
-function inVersion14(message: Message): Message {
+function toVersion14(message: Message): Message {
   if (message.type !== 'hello') return message;
   const { awaitsOperator: _, ...hello } = message;
   return hello;
 }
 
 /** Removes what a `hello` says about clones and copied state directories, because version 13 lacks those fields. */
-function inVersion13(message: Message): Message {
+function toVersion13(message: Message): Message {
   if (message.type !== 'hello') return message;
   const { isCopied: _, disowned: __, ...hello } = message;
-  return inVersion14(hello);
+  return toVersion14(hello);
 }
 
 /**
  * Removes the field `batch` from a request for space, because version 12 lacks it. An older donor then grants each
  * block as its request arrives.
  */
-function inVersion12(message: Message): Message {
-  if (message.type !== 'request') return inVersion13(message);
+function toVersion12(message: Message): Message {
+  if (message.type !== 'request') return toVersion13(message);
   const { batch: _, ...request } = message;
   return request;
 }
 
-function inVersion10(message: Message): Message {
+function toVersion10(message: Message): Message {
   if (message.type === 'refusal') {
     const { cause: _, ...refusal } = message;
     return refusal;
   }
-  if (message.type !== 'request') return inVersion13(message);
+  if (message.type !== 'request') return toVersion13(message);
   const { isRequested: _, ...request } = message;
-  return inVersion12(request);
+  return toVersion12(request);
 }
 
 /** True for a register write that contains a change for which `matches` is true. */
-function writes(message: Message, matches: (change: Change) => boolean): boolean {
+function writesChange(message: Message, matches: (change: Change) => boolean): boolean {
   if (message.type !== 'register' || message.ask.type !== 'accept') return false;
   const { body } = message.ask;
   return body.kind !== 'keep' && body.step?.changes.some(matches) === true;
@@ -97,12 +97,12 @@ const isAfterVersion9 = (change: Change): boolean =>
  * True if the message names a checkpoint. Version 9 drops it instead of removing the field, because the peer would then
  * assume that both nodes have the same history.
  */
-function namesCheckpoint(message: Message): boolean {
+function mentionsCheckpoint(message: Message): boolean {
   return 'checkpoint' in message && message.checkpoint !== undefined;
 }
 
 /** An encoded message that contains one of these CBOR strings involves a handover or a durable allocation. */
-const newStrings = [
+const handoverOrDurableStrings = [
   'promisedTo',
   'durableSerial',
   'bindDurable',
@@ -117,7 +117,7 @@ function cborText(text: string): Buffer {
   return Buffer.from(String.fromCharCode(0x60 + text.length) + text);
 }
 
-function unlessAny(texts: readonly Buffer[], bytes: Uint8Array): Uint8Array | undefined {
+function dropIfContains(texts: readonly Buffer[], bytes: Uint8Array): Uint8Array | undefined {
   const buffer = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
   return texts.some((text) => buffer.includes(text)) ? undefined : bytes;
 }
@@ -127,10 +127,10 @@ function unlessAny(texts: readonly Buffer[], bytes: Uint8Array): Uint8Array | un
  * the address as free space.
  */
 function dropHandoverOrDurable(bytes: Uint8Array): Uint8Array | undefined {
-  return unlessAny([...newStrings, ...inheritanceStrings], bytes);
+  return dropIfContains([...handoverOrDurableStrings, ...inheritanceStrings], bytes);
 }
 
-function decodeReleased(bytes: Uint8Array): ReturnType<typeof decodeMessage> {
+function decodeLegacy(bytes: Uint8Array): ReturnType<typeof decodeMessage> {
   const decoded = decodeMessage(bytes);
   return decoded.ok ? ok(withCause(decoded.value)) : decoded;
 }
@@ -140,12 +140,12 @@ export const version9: DirectVersion = {
   version: 9,
   encode: (message) =>
     typesOfVersion9.has(message.type) &&
-    !writes(message, isAfterVersion9) &&
+    !writesChange(message, isAfterVersion9) &&
     !isAfterVersion13(message) &&
-    !namesCheckpoint(message)
-      ? dropHandoverOrDurable(encodeMessage(inVersion9(inVersion10(withoutCause(message)))))
+    !mentionsCheckpoint(message)
+      ? dropHandoverOrDurable(encodeMessage(toVersion9(toVersion10(withoutCause(message)))))
       : undefined,
-  decode: decodeReleased,
+  decode: decodeLegacy,
 };
 
 /** The message types of 0.1.2. Do not change them. */
@@ -164,10 +164,12 @@ const typesOfVersion10: ReadonlySet<string> = new Set([
 export const version10: DirectVersion = {
   version: 10,
   encode: (message) =>
-    typesOfVersion10.has(message.type) && !writes(message, isPartial) && !isAfterVersion13(message)
-      ? dropHandoverOrDurable(encodeMessage(inVersion10(withoutCause(message))))
+    typesOfVersion10.has(message.type) &&
+    !writesChange(message, isPartial) &&
+    !isAfterVersion13(message)
+      ? dropHandoverOrDurable(encodeMessage(toVersion10(withoutCause(message))))
       : undefined,
-  decode: decodeReleased,
+  decode: decodeLegacy,
 };
 
 /** The message types of 0.2.0. Do not change them. */
@@ -178,9 +180,9 @@ export const version11: DirectVersion = {
   version: 11,
   encode: (message) =>
     typesOfVersion11.has(message.type) && !isAfterVersion13(message)
-      ? unlessAny(inheritanceStrings, encodeMessage(inVersion12(withoutCause(message))))
+      ? dropIfContains(inheritanceStrings, encodeMessage(toVersion12(withoutCause(message))))
       : undefined,
-  decode: decodeReleased,
+  decode: decodeLegacy,
 };
 
 /** True for a message about drains, which version 14 cannot express. */
@@ -192,7 +194,8 @@ function isAfterVersion14({ type }: Message): boolean {
 function isAfterVersion13(message: Message): boolean {
   if (isAfterVersion14(message)) return true;
   if (message.type === 'grant') return message.rest === true;
-  if (writes(message, (change) => change.kind === 'grant' && change.rest === true)) return true;
+  if (writesChange(message, (change) => change.kind === 'grant' && change.rest === true))
+    return true;
   return message.type === 'disowned' || message.type === 'pins' || message.type === 'pinsStored';
 }
 
@@ -202,7 +205,7 @@ const version12: DirectVersion = {
   encode: (message) =>
     isAfterVersion13(message)
       ? undefined
-      : unlessAny(inheritanceStrings, encodeMessage(inVersion12(message))),
+      : dropIfContains(inheritanceStrings, encodeMessage(toVersion12(message))),
   decode: decodeMessage,
 };
 
@@ -210,7 +213,7 @@ const version12: DirectVersion = {
 const version13: DirectVersion = {
   version: 13,
   encode: (message) =>
-    isAfterVersion13(message) ? undefined : encodeMessage(inVersion13(message)),
+    isAfterVersion13(message) ? undefined : encodeMessage(toVersion13(message)),
   decode: decodeMessage,
 };
 
@@ -218,7 +221,7 @@ const version13: DirectVersion = {
 const version14: DirectVersion = {
   version: 14,
   encode: (message) =>
-    isAfterVersion14(message) ? undefined : encodeMessage(inVersion14(message)),
+    isAfterVersion14(message) ? undefined : encodeMessage(toVersion14(message)),
   decode: decodeMessage,
 };
 

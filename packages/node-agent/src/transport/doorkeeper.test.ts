@@ -2,7 +2,7 @@ import type { MultiaddrConnection } from '@libp2p/interface';
 import { multiaddr } from '@multiformats/multiaddr';
 import { describe, expect, it } from 'vitest';
 import { keyFromSeed } from '../identity/keys/index.ts';
-import { Doorkeeper } from './doorkeeper.ts';
+import { ConnectionAdmission } from './doorkeeper.ts';
 import { MembershipCheck } from './gate.ts';
 
 const limits = { maxPending: 4, maxConnections: 16 };
@@ -22,7 +22,7 @@ function from(host: string): MultiaddrConnection & { readonly aborted: boolean }
 
 function door(members: ReadonlySet<string> = new Set()) {
   const gate = new MembershipCheck((member) => members.has(member));
-  const gater = new Doorkeeper(limits, gate).gater();
+  const gater = new ConnectionAdmission(limits, gate).gater();
   const knocks = (connection: MultiaddrConnection) => gater.denyInboundConnection?.(connection);
   const isTurnedAway = (n: number, connection: MultiaddrConnection) => {
     const { publicKey } = keyFromSeed(new Uint8Array(32).fill(n)).privateKey;

@@ -9,10 +9,10 @@ import type { ConnectionGater, MultiaddrConnection, PeerId } from '@libp2p/inter
 import type { MembershipCheck } from './gate.ts';
 import type { Limits } from './types.ts';
 
-const firstPauseMs = 1000;
-const maxPauseMs = 600_000;
+const firstBlockMs = 1000;
+const maxBlockMs = 600_000;
 /** A peer's protocol violations are forgiven if it commits no new one for this long after it was last blocked. */
-const forgivenMs = 3_600_000;
+const offenceExpiryMs = 3_600_000;
 /**
  * The most offenders to track, because an attacker can create any number of identities. The peer whose last offence is
  * oldest is dropped first.
@@ -21,14 +21,14 @@ const maxOffenders = 4096;
 
 interface Offender {
   readonly offences: number;
-  readonly pausedUntilMs: number;
+  readonly blockedUntilMs: number;
 }
 
 /**
  * Tracks peers that violated the protocol. Each is blocked for a time that doubles with every offence, so an honest
  * member with a transient fault returns by itself, and a hostile one gets only a few messages through per hour.
  */
-export class Standing {
+export class PeerBlocklist {
   readonly #offenders = new Map<MemberId, Offender>();
   readonly #nowMs: () => number;
 
@@ -37,22 +37,22 @@ export class Standing {
   }
 
   /** Records that a peer violated the protocol. Returns for how many milliseconds the peer is blocked. */
-  offended(member: MemberId): number {
+  recordOffence(member: MemberId): number {
     const nowMs = this.#nowMs();
     const last = this.#offenders.get(member);
-    const isForgiven = last === undefined || nowMs - last.pausedUntilMs > forgivenMs;
-    const offences = isForgiven ? 0 : last.offences;
-    const pauseMs = Math.min(firstPauseMs * 2 ** offences, maxPauseMs);
+    const hasCleanRecord = last === undefined || nowMs - last.blockedUntilMs > offenceExpiryMs;
+    const offences = hasCleanRecord ? 0 : last.offences;
+    const blockMs = Math.min(firstBlockMs * 2 ** offences, maxBlockMs);
     this.#offenders.delete(member);
-    this.#offenders.set(member, { offences: offences + 1, pausedUntilMs: nowMs + pauseMs });
+    this.#offenders.set(member, { offences: offences + 1, blockedUntilMs: nowMs + blockMs });
     const [oldest] = this.#offenders.keys();
     if (this.#offenders.size > maxOffenders && oldest !== undefined) this.#offenders.delete(oldest);
-    return pauseMs;
+    return blockMs;
   }
 
   /** True while a peer is blocked for violating the protocol. */
-  isPaused(member: MemberId): boolean {
-    return this.#nowMs() < (this.#offenders.get(member)?.pausedUntilMs ?? 0);
+  isBlocked(member: MemberId): boolean {
+    return this.#nowMs() < (this.#offenders.get(member)?.blockedUntilMs ?? 0);
   }
 }
 
@@ -60,9 +60,9 @@ export class Standing {
 const maxPerMember = 4;
 
 /** Decides which connections libp2p accepts, by the limits per host and member and the list of blocked peers. */
-export class Doorkeeper {
+export class ConnectionAdmission {
   readonly #limits: Pick<Limits, 'maxPending' | 'maxConnections'>;
-  readonly #standing = new Standing();
+  readonly #blocklist = new PeerBlocklist();
   readonly membership: MembershipCheck;
   /**
    * The members that this node stays connected to, including its guardians and those that it guards. They are exempt
@@ -72,7 +72,7 @@ export class Doorkeeper {
   /** Handshakes under way by host, the oldest first. */
   readonly #pending = new Map<string, Set<MultiaddrConnection>>();
   /** The number of established connections, by `host ADDRESS` and `member ID`. */
-  readonly #open = new Map<string, number>();
+  readonly #openByKey = new Map<string, number>();
   #pendingCount = 0;
   #openCount = 0;
 
@@ -83,12 +83,12 @@ export class Doorkeeper {
 
   /** The hooks for libp2p, which accept a connection if it is within the limits and its peer is not blocked. */
   gater(): ConnectionGater {
-    const isPaused = (peer: PeerId): boolean => this.#standing.isPaused(peer.toString());
+    const isBlocked = (peer: PeerId): boolean => this.#blocklist.isBlocked(peer.toString());
     return {
-      denyInboundEncryptedConnection: isPaused,
-      denyOutboundEncryptedConnection: isPaused,
+      denyInboundEncryptedConnection: isBlocked,
+      denyOutboundEncryptedConnection: isBlocked,
       denyInboundConnection: (connection) => {
-        this.#begin(connection);
+        this.#beginHandshake(connection);
         return false;
       },
       denyInboundUpgradedConnection: (peer, connection) => this.#isFull(peer, connection),
@@ -96,33 +96,34 @@ export class Doorkeeper {
   }
 
   /** Blocks a peer that violated the protocol. Returns for how long, in milliseconds. */
-  keepOut(peer: MemberId): number {
-    return this.#standing.offended(peer);
+  blockPeer(peer: MemberId): number {
+    return this.#blocklist.recordOffence(peer);
   }
 
-  #begin(connection: MultiaddrConnection): void {
+  #beginHandshake(connection: MultiaddrConnection): void {
     if (this.#pendingCount >= this.#limits.maxPending) this.#dropSlowest();
     const host = hostOf(connection);
-    const ofHost = this.#pending.get(host) ?? new Set();
-    this.#pending.set(host, ofHost.add(connection));
+    const fromHost = this.#pending.get(host) ?? new Set();
+    this.#pending.set(host, fromHost.add(connection));
     this.#pendingCount += 1;
-    connection.addEventListener('close', () => this.#end(connection));
+    connection.addEventListener('close', () => this.#endHandshake(connection));
   }
 
-  #end(connection: MultiaddrConnection): void {
+  #endHandshake(connection: MultiaddrConnection): void {
     const host = hostOf(connection);
-    const ofHost = this.#pending.get(host);
-    if (ofHost?.delete(connection) !== true) return;
+    const fromHost = this.#pending.get(host);
+    if (fromHost?.delete(connection) !== true) return;
     this.#pendingCount -= 1;
-    if (ofHost.size === 0) this.#pending.delete(host);
+    if (fromHost.size === 0) this.#pending.delete(host);
   }
 
   #dropSlowest(): void {
     let largest: ReadonlySet<MultiaddrConnection> = new Set();
-    for (const ofHost of this.#pending.values()) if (ofHost.size > largest.size) largest = ofHost;
+    for (const fromHost of this.#pending.values())
+      if (fromHost.size > largest.size) largest = fromHost;
     const [slowest] = largest;
     if (slowest === undefined) return;
-    this.#end(slowest);
+    this.#endHandshake(slowest);
     slowest.abort(new Error('too many pending handshakes'));
   }
 
@@ -131,15 +132,15 @@ export class Doorkeeper {
    * is reserved for members, and non-members of one host get at most half of the rest.
    */
   #isFull(peer: PeerId, connection: MultiaddrConnection): boolean {
-    this.#end(connection);
+    this.#endHandshake(connection);
     const member = peer.toString();
     const keys = [`host ${hostOf(connection)}`, `member ${member}`] as const;
-    const [ofHost = 0, ofMember = 0] = keys.map((key) => this.#open.get(key) ?? 0);
+    const [fromHost = 0, fromMember = 0] = keys.map((key) => this.#openByKey.get(key) ?? 0);
     const half = this.#limits.maxConnections / 2;
-    if (ofMember >= maxPerMember) return true;
+    if (fromMember >= maxPerMember) return true;
     if (this.#openCount >= this.#limits.maxConnections && !this.permanentPeers.has(member))
       return true;
-    if (!this.membership.admits(member) && (this.#openCount >= half || ofHost >= half / 2))
+    if (!this.membership.admits(member) && (this.#openCount >= half || fromHost >= half / 2))
       return true;
     this.#count(keys, 1);
     connection.addEventListener('close', () => this.#count(keys, -1));
@@ -149,9 +150,9 @@ export class Doorkeeper {
   #count(keys: readonly string[], change: 1 | -1): void {
     this.#openCount += change;
     for (const key of keys) {
-      const count = (this.#open.get(key) ?? 0) + change;
-      if (count === 0) this.#open.delete(key);
-      else this.#open.set(key, count);
+      const count = (this.#openByKey.get(key) ?? 0) + change;
+      if (count === 0) this.#openByKey.delete(key);
+      else this.#openByKey.set(key, count);
     }
   }
 }

@@ -15,30 +15,30 @@ export interface ExchangeLimits {
 export type Outcome = Uint8Array | 'unreachable' | 'too-old' | 'late';
 
 /** Performs one exchange. It never rejects. */
-type Perform = (member: MemberId, request: Uint8Array) => Promise<Outcome>;
+type PerformExchange = (member: MemberId, request: Uint8Array) => Promise<Outcome>;
 
-interface Waiting {
+interface QueuedRequest {
   readonly request: Uint8Array;
   readonly callers: ((outcome: Outcome) => void)[];
 }
 
 /** The exchanges with one member. */
-interface Lane {
+interface MemberQueue {
   /** The requests that have not been sent, oldest first, by their content. */
-  readonly waiting: Map<string, Waiting>;
+  readonly waiting: Map<string, QueuedRequest>;
   running: number;
   /** How many exchanges the member may still count toward its rate limit, including the running ones. */
-  counted: number;
+  rateCount: number;
   replies: number;
 }
 
 /** The queue of one protocol. */
 export class ExchangeQueue {
   readonly #limits: ExchangeLimits;
-  readonly #perform: Perform;
-  readonly #lanes = new Map<MemberId, Lane>();
+  readonly #perform: PerformExchange;
+  readonly #queues = new Map<MemberId, MemberQueue>();
 
-  constructor(limits: ExchangeLimits, perform: Perform) {
+  constructor(limits: ExchangeLimits, perform: PerformExchange) {
     this.#limits = limits;
     this.#perform = perform;
   }
@@ -48,51 +48,55 @@ export class ExchangeQueue {
    * A call never shares a request that was already sent, because that reply could be outdated.
    */
   send(member: MemberId, request: Uint8Array = new Uint8Array()): Promise<Outcome> {
-    const lane: Lane = this.#lanes.get(member) ?? {
+    const queue: MemberQueue = this.#queues.get(member) ?? {
       waiting: new Map(),
       running: 0,
-      counted: 0,
+      rateCount: 0,
       replies: 0,
     };
-    this.#lanes.set(member, lane);
+    this.#queues.set(member, queue);
     const content = Buffer.from(request).toString('latin1');
-    const waiting: Waiting = lane.waiting.get(content) ?? { request, callers: [] };
-    lane.waiting.set(content, waiting);
+    const waiting: QueuedRequest = queue.waiting.get(content) ?? { request, callers: [] };
+    queue.waiting.set(content, waiting);
     return new Promise((resolve) => {
       waiting.callers.push(resolve);
-      this.#advance(member, lane);
+      this.#advance(member, queue);
     });
   }
 
-  #advance(member: MemberId, lane: Lane): void {
+  #advance(member: MemberId, queue: MemberQueue): void {
     const { streams, rate } = this.#limits;
-    for (const [content, waiting] of lane.waiting) {
+    for (const [content, waiting] of queue.waiting) {
       // Use only half of the allowed streams, because a finished exchange's stream counts until both sides close it.
-      if (lane.running >= streams / 2 || lane.counted === rate?.points) return;
-      lane.waiting.delete(content);
-      detach(this.#run(member, lane, waiting));
+      if (queue.running >= streams / 2 || queue.rateCount === rate?.points) return;
+      queue.waiting.delete(content);
+      detach(this.#run(member, queue, waiting));
     }
-    if (lane.counted === 0) this.#lanes.delete(member);
+    if (queue.rateCount === 0) this.#queues.delete(member);
   }
 
-  async #run(member: MemberId, lane: Lane, { request, callers }: Waiting): Promise<void> {
-    const repliesBefore = lane.replies;
-    lane.running += 1;
-    lane.counted += 1;
+  async #run(
+    member: MemberId,
+    queue: MemberQueue,
+    { request, callers }: QueuedRequest,
+  ): Promise<void> {
+    const repliesBefore = queue.replies;
+    queue.running += 1;
+    queue.rateCount += 1;
     const outcome = await this.#perform(member, request);
-    lane.running -= 1;
-    if (outcome instanceof Uint8Array) lane.replies += 1;
+    queue.running -= 1;
+    if (outcome instanceof Uint8Array) queue.replies += 1;
     // Also fail the queued requests if the member was silent for a whole timeout, so that timeouts do not add up.
-    if (outcome === 'late' && lane.replies === repliesBefore) {
-      for (const waiting of lane.waiting.values()) callers.push(...waiting.callers);
-      lane.waiting.clear();
+    if (outcome === 'late' && queue.replies === repliesBefore) {
+      for (const waiting of queue.waiting.values()) callers.push(...waiting.callers);
+      queue.waiting.clear();
     }
     for (const resolve of callers) resolve(outcome);
     const expire = (): void => {
-      lane.counted -= 1;
-      this.#advance(member, lane);
+      queue.rateCount -= 1;
+      this.#advance(member, queue);
     };
     setTimeout(expire, (this.#limits.rate?.duration ?? 0) * 1000).unref();
-    this.#advance(member, lane);
+    this.#advance(member, queue);
   }
 }

@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { type AddressInfo, createConnection, createServer } from 'node:net';
 import { pipeline } from 'node:stream';
 import { afterEach, expect, it } from 'vitest';
-import { bytes, closeAll, closeLater, connect, type Peer, started, until } from './testPeers.ts';
+import { bytes, closeAll, closeLater, connect, type Peer, startPeer, until } from './testPeers.ts';
 
 afterEach(closeAll);
 
@@ -12,16 +12,16 @@ const requests = Array.from({ length: 80 }, (_, at) => bytes(`${at}`));
 
 /** A member that echoes queries, and collects notices. */
 function answering(notices: Uint8Array[] = []): Promise<Peer> {
-  return started(2, {
+  return startPeer(2, {
     handlers: {
       onConnected: () => {},
       onDisconnected: () => {},
       onMessage: () => {},
-      whyNot: () => '',
+      rejectionReason: () => '',
       checkGossip: () => 'ignore',
       onJoin: () => ({ kind: 'refused', code: 'no', message: 'no' }),
       onKeys: (_, notice) => notices.push(notice),
-      onOrdered: (notice) => notices.push(notice),
+      onLeaveOrder: (notice) => notices.push(notice),
       onStatusQuery: () => well,
       onAlarmsQuery: () => well,
       onRoutesQuery: () => well,
@@ -33,7 +33,7 @@ function answering(notices: Uint8Array[] = []): Promise<Peer> {
 
 it('80 concurrent queries and notices of each kind all succeed', async () => {
   const notices: Uint8Array[] = [];
-  const [requester, other] = [await started(1), await answering(notices)];
+  const [requester, other] = [await startPeer(1), await answering(notices)];
   await connect(requester, other);
   const [{ transport }, { member }] = [requester, other];
   expect(await Promise.all(requests.map((each) => transport.query(member, each)))).toEqual(
@@ -65,14 +65,17 @@ it.each(['on-demand', 'permanent'])(
   async (kind) => {
     const other = await answering();
     const dial = [await slowPathTo(other)];
-    const { transport } = await started(1, kind === 'on-demand' ? { placesOf: () => dial } : {});
+    const { transport } = await startPeer(
+      1,
+      kind === 'on-demand' ? { lookUpAddresses: () => dial } : {},
+    );
     if (kind === 'permanent') transport.setPeers([{ member: other.member, dial }]);
     expect(await transport.query(other.member, well)).toEqual(well);
   },
 );
 
 it('a query to a stopped member ends when the dial fails', async () => {
-  const [{ transport }, other] = [await started(1), await answering()];
+  const [{ transport }, other] = [await startPeer(1), await answering()];
   const dial = other.transport.addresses();
   await other.transport.stop();
   transport.setPeers([{ member: other.member, dial }]);

@@ -5,10 +5,10 @@ import { peerIdFromString } from '@libp2p/peer-id';
 import { lpStream } from '@libp2p/utils';
 import type { Libp2p } from 'libp2p';
 import { type ExchangeLimits, ExchangeQueue, type Outcome } from './exchangeQueue.ts';
-import { allowedMs, type Exchange, exchangeProtocol } from './protocols.ts';
+import { type Exchange, exchangeProtocol, roundTripsTimeoutMs } from './protocols.ts';
 
 /** The limits of one kind of exchange. */
-interface Rules extends ExchangeLimits {
+interface ExchangeRules extends ExchangeLimits {
   /**
    * The time limit of an exchange, counted from the opening of its stream. The requester waits two round trips more.
    */
@@ -18,10 +18,10 @@ interface Rules extends ExchangeLimits {
 }
 
 /** The limits of a notice, which has no reply. */
-export const noticeRules: Rules = { streams: 32, timeoutMs: allowedMs(2) };
+export const noticeRules: ExchangeRules = { streams: 32, timeoutMs: roundTripsTimeoutMs(2) };
 
 /** The limits of a status query, which has no request. */
-export const aboutRules: Rules = {
+export const statusRules: ExchangeRules = {
   streams: 4,
   rate: { points: 100, duration: 10 },
   timeoutMs: 1000,
@@ -29,22 +29,22 @@ export const aboutRules: Rules = {
 };
 
 /** The limits of a query about addresses or names. */
-export const queryRules: Rules = {
+export const queryRules: ExchangeRules = {
   streams: 16,
   rate: { points: 300, duration: 10 },
   timeoutMs: 6000,
   maxReplyBytes: 256 * 1024,
 };
 
-const rules: Record<Exchange, Rules> = {
+const rules: Record<Exchange, ExchangeRules> = {
   keys: noticeRules,
   leave: noticeRules,
-  about: aboutRules,
-  alarms: aboutRules,
-  routes: aboutRules,
+  about: statusRules,
+  alarms: statusRules,
+  routes: statusRules,
   // Allow more time, because the member inspects its containers before it replies.
-  look: { ...aboutRules, timeoutMs: 4000 },
-  health: { ...aboutRules, timeoutMs: 4000 },
+  look: { ...statusRules, timeoutMs: 4000 },
+  health: { ...statusRules, timeoutMs: 4000 },
   addresses: queryRules,
 };
 

@@ -6,16 +6,16 @@ import { maxRoundTripMs } from './protocols.ts';
 import type { DialFault } from './types.ts';
 
 /** A fault, the pattern that recognizes it in an error, and its message. The first match in a list wins. */
-interface Known<Fault extends string> {
+interface FaultPattern<Fault extends string> {
   readonly fault: Fault;
-  readonly shows: RegExp;
+  readonly pattern: RegExp;
   readonly message: (where: string) => string;
 }
 
-const dialFaults: readonly Known<DialFault>[] = [
+const dialFaults: readonly FaultPattern<DialFault>[] = [
   {
     fault: 'wrong-key',
-    shows: /WrongKeyError/,
+    pattern: /WrongKeyError/,
     message: (where) =>
       `wrong key: the agent at ${where} has another pre-shared key. It belongs to another cluster, or the ` +
       'key was rotated after the token was created or while one of the two hosts was off. Get a new ' +
@@ -24,12 +24,12 @@ const dialFaults: readonly Known<DialFault>[] = [
   },
   {
     fault: 'self',
-    shows: /dial self/i,
+    pattern: /dial self/i,
     message: (where) => `${where} is this host itself, and is skipped.`,
   },
   {
     fault: 'same-address',
-    shows: /SameAddressError/,
+    pattern: /SameAddressError/,
     message: (where) =>
       `the last known address of the other host (${where}) belongs to this host, and no other is known. This ` +
       'host waits for it to connect. If both hosts have that address, start the agent there ' +
@@ -37,7 +37,7 @@ const dialFaults: readonly Known<DialFault>[] = [
   },
   {
     fault: 'wrong-identity',
-    shows: /does not match expected|UnexpectedPeerError|expected remote|did not match/i,
+    pattern: /does not match expected|UnexpectedPeerError|expected remote|did not match/i,
     message: (where) =>
       `the agent at ${where} is not the host expected there: another host now has that address. This host ` +
       'will connect when the host announces its new address. If that host was reinstalled or restored, forget ' +
@@ -45,59 +45,59 @@ const dialFaults: readonly Known<DialFault>[] = [
   },
   {
     fault: 'not-admitted',
-    shows: /ConnectionInterceptedError|DialDeniedError|blocked by gater/,
+    pattern: /ConnectionInterceptedError|DialDeniedError|blocked by gater/,
     message: (where) => `the agent at ${where} is temporarily blocked: it violated the protocol.`,
   },
   {
     fault: 'refused',
-    shows: /ECONNREFUSED/,
+    pattern: /ECONNREFUSED/,
     message: (where) => `nothing listens at ${where}: check that an agent runs there on that port`,
   },
   {
     fault: 'unreachable',
-    shows: /EHOSTUNREACH|ENETUNREACH|ENOTFOUND|EAI_AGAIN|EADDRNOTAVAIL|NoValidAddressesError/,
+    pattern: /EHOSTUNREACH|ENETUNREACH|ENOTFOUND|EAI_AGAIN|EADDRNOTAVAIL|NoValidAddressesError/,
     message: (where) =>
       `${where} is unreachable: no route, or the name does not resolve. Check the address and the network.`,
   },
   {
     fault: 'no-answer',
-    shows: /SlowHandshakeError/,
+    pattern: /SlowHandshakeError/,
     message: (where) =>
       `${where} accepted the connection, but the handshake timed out. The agent there may be stalled by its disk or CPU, ` +
       `or the round trip may exceed the supported ${maxRoundTripMs / 1000} s. Run "hedgerow doctor" on that host.`,
   },
   {
     fault: 'not-hedgerow',
-    shows: /NoHandshakeError/,
+    pattern: /NoHandshakeError/,
     message: (where) =>
       `something listens at ${where}, but it does not answer as a Hedgerow agent. Check the port; if it is ` +
       'right, the agent there may have reached its limit of connections.',
   },
   {
     fault: 'no-answer',
-    shows: /TimeoutError|AbortError|ETIMEDOUT|timed? ?out/i,
+    pattern: /TimeoutError|AbortError|ETIMEDOUT|timed? ?out/i,
     message: (where) =>
       `no answer from ${where}: the host may be off or overloaded, a firewall may drop the port, or the round trip may exceed the supported ${maxRoundTripMs / 1000} s.`,
   },
 ];
 
-const listenFaults: readonly Known<string>[] = [
+const listenFaults: readonly FaultPattern<string>[] = [
   {
     fault: 'address-in-use',
-    shows: /EADDRINUSE/,
+    pattern: /EADDRINUSE/,
     message: (where) =>
       `${where} is in use by another program, perhaps another agent. Stop it, or choose another port ` +
       'with `listen`.',
   },
   {
     fault: 'address-denied',
-    shows: /EACCES|EPERM/,
+    pattern: /EACCES|EPERM/,
     message: (where) =>
       `this user may not listen on ${where}. Choose a port above 1023 with \`listen\`.`,
   },
   {
     fault: 'address-unknown',
-    shows: /EADDRNOTAVAIL|EAFNOSUPPORT/,
+    pattern: /EADDRNOTAVAIL|EAFNOSUPPORT/,
     message: (where) =>
       `${where} is not an address of this host. Choose a local address, or /ip4/0.0.0.0/tcp/PORT, with \`listen\`.`,
   },
@@ -117,34 +117,34 @@ export function explainDial(
   where: string | readonly string[],
   self?: MemberId,
 ): Refusal<DialFault> {
-  const places = typeof where === 'string' ? [where] : where;
+  const addresses = typeof where === 'string' ? [where] : where;
   const errors = error instanceof AggregateError ? error.errors : [error];
-  const each = errors.length === places.length ? errors : [error];
-  const symptoms = each.map((one) => symptomsOf(one));
-  const seen = symptoms.map((text) => (metItself(text, self) ? 'dial self' : text));
-  for (const { fault, shows, message } of dialFaults) {
-    const at = places.filter((_, index) =>
-      shows.test(seen[Math.min(index, seen.length - 1)] ?? ''),
+  const perAddress = errors.length === addresses.length ? errors : [error];
+  const symptoms = perAddress.map((one) => flattenErrorText(one));
+  const texts = symptoms.map((text) => (reachedSelf(text, self) ? 'dial self' : text));
+  for (const { fault, pattern, message } of dialFaults) {
+    const matching = addresses.filter((_, index) =>
+      pattern.test(texts[Math.min(index, texts.length - 1)] ?? ''),
     );
     // Report `self` only if every address leads back to this node, because it explains no other address's failure.
-    if (at.length === 0 || (fault === 'self' && at.length < places.length)) continue;
-    return { code: fault, message: message(at.join(', ')) };
+    if (matching.length === 0 || (fault === 'self' && matching.length < addresses.length)) continue;
+    return { code: fault, message: message(matching.join(', ')) };
   }
-  const all = places.join(', ');
+  const all = addresses.join(', ');
   return { code: 'failed', message: `no connection to ${all}: ${reasonOf(error)}.` };
 }
 
 /** True if the handshake error says that it found this node's identity instead of the expected member's. */
-function metItself(symptoms: string, self: MemberId | undefined): boolean {
+function reachedSelf(symptoms: string, self: MemberId | undefined): boolean {
   return self !== undefined && symptoms.includes(`identity key ${self} does not match`);
 }
 
 /** Explains a failure to listen, and names the addresses that failed. */
 export function explainListen(error: unknown, listen: readonly string[]): Result<never> {
-  const symptoms = symptomsOf(error);
-  const blamed = listen.filter((address) => symptoms.includes(`${address}: `));
-  const where = (blamed.length > 0 ? blamed : listen).join(', ');
-  const known = listenFaults.find(({ shows }) => shows.test(symptoms));
+  const symptoms = flattenErrorText(error);
+  const failedAddresses = listen.filter((address) => symptoms.includes(`${address}: `));
+  const where = (failedAddresses.length > 0 ? failedAddresses : listen).join(', ');
+  const known = listenFaults.find(({ pattern }) => pattern.test(symptoms));
   if (known !== undefined) return refuse(known.fault, `Cannot listen: ${known.message(where)}`);
   return refuse('listen-failed', `Cannot listen on ${where}: ${reasonOf(error)}.`);
 }
@@ -158,14 +158,17 @@ export function reasonOf(error: unknown): string {
 }
 
 /** Names, codes and messages of an error and of all errors in it. */
-function symptomsOf(error: unknown, depth = 0): string {
+function flattenErrorText(error: unknown, depth = 0): string {
   if (!(error instanceof Error) || depth > 4) return String(error);
   const { name, message, cause } = error;
   const { code, errors } = error as { code?: unknown; errors?: unknown };
   const inner = [...(Array.isArray(errors) ? errors : []), ...(cause === undefined ? [] : [cause])];
-  return [name, String(code ?? ''), message, ...inner.map((e) => symptomsOf(e, depth + 1))].join(
-    ' ',
-  );
+  return [
+    name,
+    String(code ?? ''),
+    message,
+    ...inner.map((e) => flattenErrorText(e, depth + 1)),
+  ].join(' ');
 }
 
 /** The refusal of a dial that has no address to try. */
@@ -175,16 +178,16 @@ export const nothingToDial: Result<never, Refusal<DialFault>> = {
 };
 
 /** The log level of a dial fault: `info` if it usually clears by itself, `warn` if an operator must fix it. */
-export function levelOf(fault: DialFault): 'info' | 'warn' {
+export function logLevelFor(fault: DialFault): 'info' | 'warn' {
   return fault === 'refused' || fault === 'no-answer' || fault === 'self' ? 'info' : 'warn';
 }
 
 /** The logged reason for blocking a peer whose gossip was rejected. */
-export const refusedGossip =
+export const rejectedGossipReason =
   'it relayed an update that is malformed or not signed, or it was revoked';
 
 /** The message for a member of this cluster that shares no protocol version with this node. */
-export function otherVersion(where: string): string {
+export function otherVersionText(where: string): string {
   return (
     `other version: the agent at ${where} has no protocol version in common with this agent. Upgrade the ` +
     'older of the two.'

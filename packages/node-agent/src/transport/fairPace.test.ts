@@ -6,7 +6,7 @@ function paced(cost: { ms: number; cpuMs: number; syncs: number }) {
   let [nowMs, cpuMs, syncs] = [0, 0, 0];
   const all = new PeerThrottle({ nowMs: () => nowMs, cpuMs: () => cpuMs, syncs: () => syncs });
   return (peer: string, count: number): number => {
-    const pace = all.of(peer);
+    const pace = all.budgetFor(peer);
     const begunMs = nowMs;
     for (let sent = 0; sent < count; sent += 1) {
       nowMs += pace.waitMs();

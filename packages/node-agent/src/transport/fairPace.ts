@@ -55,7 +55,7 @@ export class PeerThrottle {
   }
 
   /** Returns the budget for a new stream of the peer, and drops all debts that are paid. */
-  of(peer: MemberId): PeerBudget {
+  budgetFor(peer: MemberId): PeerBudget {
     for (const each of this.#debts.keys()) if (this.#owedMs(each) <= 0) this.#debts.delete(each);
     return {
       waitMs: () => {
@@ -75,12 +75,12 @@ export class PeerThrottle {
     const meters = this.#meters;
     const [nowMs, cpuMs, syncs] = [meters.nowMs(), meters.cpuMs(), meters.syncs()];
     work();
-    const forCpuMs = (meters.cpuMs() - cpuMs) / cpuShare;
-    const forSyncsMs = ((meters.syncs() - syncs) / syncsPerSecond) * 1000;
+    const cpuCostMs = (meters.cpuMs() - cpuMs) / cpuShare;
+    const syncCostMs = ((meters.syncs() - syncs) / syncsPerSecond) * 1000;
     const { cpuUntilMs = 0, syncsUntilMs = 0 } = this.#debts.get(peer) ?? {};
     this.#debts.set(peer, {
-      cpuUntilMs: Math.max(nowMs, cpuUntilMs) + forCpuMs,
-      syncsUntilMs: Math.max(nowMs, syncsUntilMs) + forSyncsMs,
+      cpuUntilMs: Math.max(nowMs, cpuUntilMs) + cpuCostMs,
+      syncsUntilMs: Math.max(nowMs, syncsUntilMs) + syncCostMs,
     });
   }
 }

@@ -29,7 +29,7 @@ async function started(
       onDisconnected: () => {},
       onJoin: () => ({ kind: 'elsewhere', dial: [] }),
       onMessage: () => {},
-      whyNot: () => '',
+      rejectionReason: () => '',
       onKeys: () => {},
       checkGossip: () => 'accept',
       ...handlers,

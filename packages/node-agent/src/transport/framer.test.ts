@@ -2,9 +2,9 @@ import type { Message } from '@hedgerow/core/cluster';
 import { describe, expect, it, vi } from 'vitest';
 import { directVersions } from './directVersions.ts';
 import { createFramer } from './framer.ts';
-import { Squeezer } from './squeeze.ts';
+import { Compressor } from './squeeze.ts';
 
-const squeezer = new Squeezer(`sha256:${'7e'.repeat(32)}`);
+const squeezer = new Compressor(`sha256:${'7e'.repeat(32)}`);
 const [newest] = directVersions;
 const request: Message = {
   type: 'request',
@@ -17,7 +17,7 @@ const request: Message = {
 };
 
 function messageIn(frame: Uint8Array | undefined) {
-  const decoded = newest.decode(squeezer.unsqueeze(frame as Uint8Array, 1 << 20) as Uint8Array);
+  const decoded = newest.decode(squeezer.decompress(frame as Uint8Array, 1 << 20) as Uint8Array);
   return decoded.ok ? decoded.value : decoded.error;
 }
 

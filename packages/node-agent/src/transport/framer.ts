@@ -4,12 +4,12 @@
 // the same large answer again and again, which is then compressed only once.
 import type { Message } from '@hedgerow/core/cluster';
 import type { DirectVersion } from './directVersions.ts';
-import type { Squeezer } from './squeeze.ts';
+import type { Compressor } from './squeeze.ts';
 
 /** Returns the frame of a message, or undefined if the version cannot express it. Throws what `encode` throws. */
 export type Framer = (message: Message, version: DirectVersion) => Uint8Array | undefined;
 
-interface Framed {
+interface CachedFrame {
   readonly message: Message;
   readonly version: DirectVersion;
   readonly bytes: Uint8Array;
@@ -17,14 +17,16 @@ interface Framed {
 }
 
 /** Creates a framer. It does not encode the same message object twice in a row, because messages are immutable. */
-export function createFramer(squeezer: Squeezer): Framer {
-  let latest: Framed | undefined;
+export function createFramer(compressor: Compressor): Framer {
+  let latest: CachedFrame | undefined;
   return (message, version) => {
     if (latest?.message === message && latest.version === version) return latest.frame;
     const bytes = version.encode(message);
     if (bytes === undefined) return undefined;
     const frame =
-      latest && Buffer.compare(latest.bytes, bytes) === 0 ? latest.frame : squeezer.compress(bytes);
+      latest && Buffer.compare(latest.bytes, bytes) === 0
+        ? latest.frame
+        : compressor.compress(bytes);
     latest = { message, version, bytes, frame };
     return frame;
   };

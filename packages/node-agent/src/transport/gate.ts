@@ -5,18 +5,18 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { MemberId } from '@hedgerow/core/crypto';
 import type { GossipSubComponents } from '@libp2p/gossipsub';
 import type { Libp2pEvents, Topology, TypedEventTarget } from '@libp2p/interface';
-import { allowedMs } from './protocols.ts';
-import { stretch } from './stretch.ts';
+import { roundTripsTimeoutMs } from './protocols.ts';
+import { timeoutFactor } from './stretch.ts';
 
 /** How long a peer may take to prove that it is a member. */
-const proofTimeoutMs = allowedMs(2);
+const proofTimeoutMs = roundTripsTimeoutMs(2);
 /** How long a non-member may stay connected: longer than a join request or a `hello` takes. */
 export const nonMemberTimeoutMs = 10_000;
 const pollIntervalMs = 50;
 
 type Registrar = GossipSubComponents['registrar'];
 
-/** The components of libp2p that `forMembers` uses. */
+/** The components of libp2p that `membersOnlyRegistrar` uses. */
 export interface Components {
   readonly registrar: Registrar;
   readonly events: TypedEventTarget<Libp2pEvents>;
@@ -38,10 +38,10 @@ export class MembershipCheck {
   }
 
   /** Resolves to true as soon as the peer is known as a member, or to false after the adaptive timeout `timeoutMs`. */
-  async awaits(peer: MemberId, timeoutMs: number = proofTimeoutMs): Promise<boolean> {
-    const begunMs = performance.now();
+  async waitForMember(peer: MemberId, timeoutMs: number = proofTimeoutMs): Promise<boolean> {
+    const startedAtMs = performance.now();
     while (!this.admits(peer)) {
-      if (performance.now() - begunMs > timeoutMs * stretch()) return false;
+      if (performance.now() - startedAtMs > timeoutMs * timeoutFactor()) return false;
       await sleep(pollIntervalMs, undefined, { ref: false });
     }
     return true;
@@ -53,24 +53,25 @@ export class MembershipCheck {
  * of membership, and are dropped without it. All members speak the same protocols, so the service learns of each as
  * soon as it connects. That saves libp2p's identify exchange, which costs two streams and a signature.
  */
-export function forMembers(
+export function membersOnlyRegistrar(
   { registrar, events }: Components,
   membership: MembershipCheck,
 ): Registrar {
   const topologies = new Set<Topology>();
   events.addEventListener('connection:open', async ({ detail: connection }) => {
-    if (!(await membership.awaits(connection.remotePeer.toString(), nonMemberTimeoutMs))) return;
+    if (!(await membership.waitForMember(connection.remotePeer.toString(), nonMemberTimeoutMs)))
+      return;
     for (const each of topologies) each.onConnect?.(connection.remotePeer, connection);
   });
   events.addEventListener('peer:disconnect', ({ detail: peer }) => {
     for (const each of topologies) each.onDisconnect?.(peer);
   });
-  const gated: Pick<Registrar, 'handle' | 'register' | 'unregister'> = {
+  const restricted: Pick<Registrar, 'handle' | 'register' | 'unregister'> = {
     handle: (protocol, handler, options) =>
       registrar.handle(
         protocol,
         async (stream, connection) => {
-          if (await membership.awaits(connection.remotePeer.toString())) {
+          if (await membership.waitForMember(connection.remotePeer.toString())) {
             return handler(stream, connection);
           }
           stream.abort(new Error('the peer is not a member'));
@@ -84,5 +85,5 @@ export function forMembers(
     // Only one service uses this registrar, so unregistering can clear everything.
     unregister: () => topologies.clear(),
   };
-  return Object.assign(Object.create(registrar), gated);
+  return Object.assign(Object.create(registrar), restricted);
 }

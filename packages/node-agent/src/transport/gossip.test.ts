@@ -5,20 +5,34 @@ import { afterEach, expect, it, vi } from 'vitest';
 import { MembershipCheck } from './gate.ts';
 import { gossipService, startGossip } from './gossip.ts';
 import { createNode, defaultLimits } from './node.ts';
-import { Squeezer } from './squeeze.ts';
-import { anywhere, bytes, closeAll, closeLater, keyOf, network, psk, until } from './testPeers.ts';
+import { Compressor } from './squeeze.ts';
+import {
+  anyLoopbackPort,
+  bytes,
+  closeAll,
+  closeLater,
+  keyOf,
+  network,
+  psk,
+  until,
+} from './testPeers.ts';
 
 afterEach(closeAll);
 
 /** A node with gossip and nothing else: no direct message makes up for it. */
 async function gossiper(n: number, admits: () => boolean = () => true) {
-  const where = { listen: anywhere, advertise: [], limits: defaultLimits, onWrongKey: () => {} };
+  const where = {
+    listen: anyLoopbackPort,
+    advertise: [],
+    limits: defaultLimits,
+    onWrongKey: () => {},
+  };
   const options = { key: keyOf(n), keys: () => [psk], ...where };
   const node = await createNode(options, gossipService(new MembershipCheck(admits)));
   closeLater(async () => node.stop());
   await node.start();
   const heard: string[] = [];
-  const publish = startGossip(node.services.gossip, new Squeezer(network), (_from, update) => {
+  const publish = startGossip(node.services.gossip, new Compressor(network), (_from, update) => {
     heard.push(new TextDecoder().decode(update));
     return heard.at(-1) === 'ignored' ? 'ignore' : 'accept';
   });

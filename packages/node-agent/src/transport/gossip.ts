@@ -13,9 +13,9 @@ import {
   TopicValidatorResult,
 } from '@libp2p/gossipsub';
 import { type Stream, serviceDependencies } from '@libp2p/interface';
-import { type Components, forMembers, type MembershipCheck } from './gate.ts';
+import { type Components, type MembershipCheck, membersOnlyRegistrar } from './gate.ts';
 import { gossipTopic } from './protocols.ts';
-import type { Squeezer } from './squeeze.ts';
+import type { Compressor } from './squeeze.ts';
 import type { Verdict } from './types.ts';
 
 /** Longest update that is gossiped. Longer ones travel by anti-entropy. */
@@ -33,7 +33,7 @@ const messageIdBytes = 12;
  * rest, so neither has to be reliable. IDONTWANT is sent only for large updates, because it costs peers as much as a
  * small duplicate.
  */
-const spread = {
+const fanOutOptions = {
   D: 3,
   Dlo: 2,
   Dhi: 8,
@@ -53,7 +53,7 @@ export type GossipService = (components: GossipSubComponents & Components) => Go
  * Processes a gossiped update, and says whether to forward it. `update` is undefined if the frame was malformed or too
  * long.
  */
-type Check = (from: MemberId, update: Uint8Array | undefined) => Verdict;
+type GossipValidator = (from: MemberId, update: Uint8Array | undefined) => Verdict;
 
 /**
  * Creates a gossipsub service for `createLibp2p`, with limits on the memory that a peer can make this node use. The
@@ -71,7 +71,7 @@ export function gossipService(membership: MembershipCheck): GossipService {
     emitSelf: false,
     doPX: false,
     tagMeshPeers: false,
-    ...spread,
+    ...fanOutOptions,
     // Turn off the penalty for sharing an IP address. Members often do, and would otherwise stop exchanging gossip.
     scoreParams: { IPColocationFactorWeight: 0 },
     maxInboundDataLength: 2 * maxGossipBytes,
@@ -88,11 +88,11 @@ export function gossipService(membership: MembershipCheck): GossipService {
     },
   });
   return (components) => {
-    const registrar = { value: forMembers(components, membership) };
+    const registrar = { value: membersOnlyRegistrar(components, membership) };
     const service = create(Object.create(components, { registrar }));
     keepOpenStreams(service);
     forwardInBatches(service);
-    // gossipsub depends on the identify service only to learn of peers, which `forMembers` reports instead.
+    // gossipsub depends on the identify service only to learn of peers, which `membersOnlyRegistrar` reports instead.
     return Object.assign(service, { [serviceDependencies]: [] });
   };
 }
@@ -121,7 +121,7 @@ interface Rpc {
 }
 
 /** The methods by which gossipsub sends. Its class has them, its interface does not. */
-interface Sending {
+interface GossipSendMethods {
   sendRpc(to: MemberId, rpc: Rpc): boolean;
   forwardMessage(...args: unknown[]): void;
 }
@@ -132,18 +132,18 @@ interface Sending {
  * requested with one, are sent at once.
  */
 function forwardInBatches(service: GossipSub): void {
-  const sending = service as unknown as Sending;
-  const sendRpc = sending.sendRpc.bind(sending);
-  const forwardMessage = sending.forwardMessage.bind(sending);
+  const internals = service as unknown as GossipSendMethods;
+  const sendRpc = internals.sendRpc.bind(internals);
+  const forwardMessage = internals.forwardMessage.bind(internals);
   let [isForwarding, isSent] = [false, false];
   const batches = new GossipBatches<MemberId, Rpc['messages'][number]>({
     nowMs: () => performance.now(),
-    after: (ms, then) => void setTimeout(then, ms).unref(),
+    after: (ms, callback) => void setTimeout(callback, ms).unref(),
     send: (to, messages) => {
       isSent = sendRpc(to, { subscriptions: [], messages });
     },
   });
-  sending.forwardMessage = (...args) => {
+  internals.forwardMessage = (...args) => {
     isForwarding = true;
     try {
       forwardMessage(...args);
@@ -151,7 +151,7 @@ function forwardInBatches(service: GossipSub): void {
       isForwarding = false;
     }
   };
-  sending.sendRpc = (to, rpc) => {
+  internals.sendRpc = (to, rpc) => {
     const [message] = rpc.messages;
     if (message === undefined || rpc.control !== undefined) return sendRpc(to, rpc);
     batches[isForwarding ? 'forward' : 'publish'](to, message, message.data?.length ?? 0);
@@ -165,12 +165,12 @@ function forwardInBatches(service: GossipSub): void {
  */
 export function startGossip(
   service: GossipSub,
-  squeezer: Squeezer,
-  check: Check,
+  compressor: Compressor,
+  check: GossipValidator,
 ): (update: Uint8Array) => Promise<ReadonlySet<MemberId>> {
   service.topicValidators.set(gossipTopic, (peer, { data }) => {
-    const isLong = data.length > 1 + maxGossipBytes;
-    const update = isLong ? undefined : squeezer.unsqueeze(data, maxGossipBytes);
+    const isTooLong = data.length > 1 + maxGossipBytes;
+    const update = isTooLong ? undefined : compressor.decompress(data, maxGossipBytes);
     return verdicts[check(peer.toString(), update)];
   });
   service.subscribe(gossipTopic);
@@ -180,7 +180,7 @@ export function startGossip(
     const subscribers = service
       .getSubscribers(gossipTopic)
       .filter((peer) => streams.has(peer.toString()));
-    const { recipients } = await service.publish(gossipTopic, squeezer.compress(update));
+    const { recipients } = await service.publish(gossipTopic, compressor.compress(update));
     return new Set([...subscribers, ...recipients].map((peer) => peer.toString()));
   };
 }

@@ -20,24 +20,24 @@ interface SystemLookup {
   readonly isSlow: Promise<boolean>;
 }
 
-let running: SystemLookup | undefined;
+let activeLookup: SystemLookup | undefined;
 
 /** Returns the addresses of a host. Rejects with the codes of `dns.lookup`. */
 export async function lookUpHost(host: string, options: LookupOptions = {}): Promise<Addresses> {
   const question = `${host} ${options.family ?? 0}`;
-  let directly: Promise<Addresses> | undefined;
+  let directLookup: Promise<Addresses> | undefined;
   for (;;) {
-    running ??= startSystemLookup(question, host, options);
-    const current = running;
+    activeLookup ??= startSystemLookup(question, host, options);
+    const current = activeLookup;
     const isOwn = current.question === question;
     if (await current.isSlow) {
-      directly ??= lookUpDirectly(host, options.family);
+      directLookup ??= lookUpDirectly(host, options.family);
       // Without a direct answer, go on waiting: only the system knows names from other sources, such as mDNS.
       const ended = current.answer.then(
         () => undefined,
         () => undefined,
       );
-      const found = await Promise.race([ended, directly.then((all) => (all[0] ? all : ended))]);
+      const found = await Promise.race([ended, directLookup.then((all) => (all[0] ? all : ended))]);
       if (found !== undefined) return found;
     }
     if (isOwn) return current.answer;
@@ -49,7 +49,7 @@ function startSystemLookup(question: string, host: string, options: LookupOption
   const isSlow = new Promise<boolean>((resolve) => {
     const timer = setTimeout(resolve, slowLookupMs, true);
     const end = (): void => {
-      running = undefined;
+      activeLookup = undefined;
       clearTimeout(timer);
       resolve(false);
     };

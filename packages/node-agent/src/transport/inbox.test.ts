@@ -3,11 +3,11 @@ import { encodeMessage } from '@hedgerow/core/codec';
 import { lpStream, streamPair } from '@libp2p/utils';
 import { expect, it } from 'vitest';
 import { readMessages } from './inbox.ts';
-import { Squeezer } from './squeeze.ts';
+import { Compressor } from './squeeze.ts';
 
 it('a node pauses reading from a peer while its admission is undecided, and loses no message', async () => {
   const [outgoing, incoming] = await streamPair();
-  const squeezer = new Squeezer('sha256:00');
+  const squeezer = new Compressor('sha256:00');
   const frames = lpStream(outgoing);
   const ack = (counter: number): Message => ({ type: 'ack', counter });
   const send = (message: Message) => frames.write(squeezer.compress(encodeMessage(message)));

@@ -11,15 +11,15 @@ import { lpStream } from '@libp2p/utils';
 import { syncTimes } from '../support/timings.ts';
 import { type DirectVersion, directVersions } from './directVersions.ts';
 import { type PeerBudget, PeerThrottle } from './fairPace.ts';
-import type { Squeezer } from './squeeze.ts';
+import type { Compressor } from './squeeze.ts';
 
-const noMessage = refuse(
+const malformedFrame = refuse(
   'message-malformed',
   `a frame without a valid message of at most ${maxFrameBytes} bytes`,
 );
 
 /** The timeout for sending a rejected peer the reason. */
-const partingMs = 1000;
+const rejectionTimeoutMs = 1000;
 
 /**
  * Reads until the stream ends, or until `deliver` returns a reason to reject the peer, which is then sent to it.
@@ -28,16 +28,16 @@ const partingMs = 1000;
 export async function readMessages(
   stream: Stream,
   ready: Promise<boolean>,
-  squeezer: Squeezer,
+  compressor: Compressor,
   deliver: (message: Message, bytes: number) => string | undefined | Promise<string | undefined>,
-  spoken: DirectVersion = directVersions[0],
-  budget: PeerBudget = new PeerThrottle().of(''),
+  version: DirectVersion = directVersions[0],
+  budget: PeerBudget = new PeerThrottle().budgetFor(''),
 ): Promise<string | undefined> {
   const frames = lpStream(stream, {
     maxDataLength: 1 + maxFrameBytes,
     maxBufferSize: 2 * maxFrameBytes,
   });
-  const shareTurn = turnSharer(stream);
+  const maybeYield = createYielder(stream);
   try {
     if (!(await ready)) throw new Error('no outgoing stream to this peer');
     for (;;) {
@@ -47,8 +47,8 @@ export async function readMessages(
       let delivery: ReturnType<typeof deliver>;
       let fault: string | undefined;
       budget.charge(() => {
-        const bytes = squeezer.unsqueeze(frame, maxFrameBytes);
-        const decoded = bytes === undefined ? noMessage : spoken.decode(bytes);
+        const bytes = compressor.decompress(frame, maxFrameBytes);
+        const decoded = bytes === undefined ? malformedFrame : version.decode(bytes);
         if (decoded.ok) delivery = deliver(decoded.value, frame.length);
         else fault = decoded.error.message;
       });
@@ -57,13 +57,14 @@ export async function readMessages(
         stream.abort(new Error(fault));
         return fault;
       }
-      const whyNot = typeof delivery === 'object' ? await whilePaused(stream, delivery) : delivery;
-      if (whyNot === undefined) {
-        await shareTurn(frame.length, hasSynced);
+      const rejection =
+        typeof delivery === 'object' ? await whilePaused(stream, delivery) : delivery;
+      if (rejection === undefined) {
+        await maybeYield(frame.length, hasSynced);
         continue;
       }
-      const signal = AbortSignal.timeout(partingMs);
-      await frames.write(utf8(whyNot), { signal });
+      const signal = AbortSignal.timeout(rejectionTimeoutMs);
+      await frames.write(utf8(rejection), { signal });
       await stream.close({ signal });
       return undefined;
     }
@@ -87,7 +88,7 @@ const maxBacklogBytes = maxFrameBytes / 4;
  * because resuming a stream adds a whole flow-control window to its buffer. It always yields after a frame that caused a
  * sync, so that peers take turns at a slow disk, and each vote leaves before the next sync.
  */
-export function turnSharer(
+export function createYielder(
   stream: Stream,
 ): (frameBytes: number, hasSynced?: boolean) => Promise<void> {
   let [unread, frames] = [0, 0];

@@ -13,7 +13,7 @@ import {
   networkOf,
   type Peer,
   psk,
-  started,
+  startPeer,
   wrongPsk,
 } from './testPeers.ts';
 
@@ -45,13 +45,13 @@ async function sponsor(
     onConnected: () => {},
     onDisconnected: () => {},
     onMessage: () => {},
-    whyNot: () => '',
+    rejectionReason: () => '',
     onKeys: () => {},
     checkGossip: () => 'ignore' as const,
     onGossip: () => {},
     onJoin,
   };
-  const made = await started(n, { handlers });
+  const made = await startPeer(n, { handlers });
   return { ...made, at: made.transport.addresses() };
 }
 
@@ -103,7 +103,7 @@ describe('a joining node', () => {
   });
 
   it('reports a token of another cluster, a wrong pre-shared key or a malformed address', async () => {
-    const a = await started(1);
+    const a = await startPeer(1);
     const at = a.transport.addresses();
     const other = await join(at, { network: networkOf(bytes('else')) });
     expect(other).toMatchObject({ ok: false, error: { code: 'other-network' } });
@@ -123,7 +123,7 @@ describe('a joining node', () => {
   });
 
   it('is not deceived by a member with a false genesis', async () => {
-    const byzantine = await started(1, { genesis: bytes('forged') });
+    const byzantine = await startPeer(1, { genesis: bytes('forged') });
     expect(await join(byzantine.transport.addresses())).toMatchObject({
       error: { code: 'not-hedgerow', isUnheard: true },
     });

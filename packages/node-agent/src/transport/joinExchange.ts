@@ -12,24 +12,24 @@ import { lpStream } from '@libp2p/utils';
 import { decode, encode } from 'cborg';
 import * as z from 'zod';
 import { reasonOf } from './failures.ts';
-import { allowedMs, joinWithLevelProtocol, maxRoundTripMs } from './protocols.ts';
+import { joinWithLevelProtocol, maxRoundTripMs, roundTripsTimeoutMs } from './protocols.ts';
 import type { DialFault, JoinAnswer, JoinQuestion } from './types.ts';
 
 const maxQuestionBytes = 2048;
 /** The size limit of a join answer. It fits a genesis of 256 KiB and the entries that prove a membership. */
 const maxAnswerBytes: number = 512 * 1024;
 /** The time limit of a join exchange. A large genesis takes several round trips on a new TCP connection. */
-const exchangeTimeoutMs = allowedMs(3);
+const exchangeTimeoutMs = roundTripsTimeoutMs(3);
 
 const bytes = z.instanceof(Uint8Array);
-const questionShape = z.tuple([
+const requestSchema = z.tuple([
   z.string().max(128),
   bytes.nullable(),
   bytes.nullable(),
   z.int().min(0).optional(),
   bytes.optional(),
 ]);
-const answerShape: z.ZodType<JoinAnswer> = z.discriminatedUnion('kind', [
+const answerSchema: z.ZodType<JoinAnswer> = z.discriminatedUnion('kind', [
   z.strictObject({
     kind: z.literal('welcome'),
     genesis: bytes,
@@ -57,7 +57,7 @@ export async function answerJoin(
     const signal = AbortSignal.timeout(exchangeTimeoutMs);
     const frames = lpStream(stream, { maxDataLength: maxQuestionBytes, maxBufferSize: 4096 });
     const decoded = decode((await frames.read({ signal })).subarray(), { strict: true });
-    const [network, invitation, proof, level, voucher] = questionShape.parse(decoded);
+    const [network, invitation, proof, level, voucher] = requestSchema.parse(decoded);
     const question = {
       network,
       ...(invitation === null ? {} : { invitation }),
@@ -83,32 +83,38 @@ export async function sendJoinRequest(
   try {
     const signal = AbortSignal.timeout(exchangeTimeoutMs);
     const frames = lpStream(stream, { maxDataLength: maxAnswerBytes });
-    const newer = voucher === undefined ? [level] : [level, voucher];
-    const last = level !== undefined && stream.protocol === joinWithLevelProtocol ? newer : [];
-    await frames.write(encode([network, invitation ?? null, proof ?? null, ...last]), { signal });
-    const answered = decode((await frames.read({ signal })).subarray(), { strict: true });
+    const newerFields = voucher === undefined ? [level] : [level, voucher];
+    const extraFields =
+      level !== undefined && stream.protocol === joinWithLevelProtocol ? newerFields : [];
+    await frames.write(encode([network, invitation ?? null, proof ?? null, ...extraFields]), {
+      signal,
+    });
+    const decoded = decode((await frames.read({ signal })).subarray(), { strict: true });
     await stream.close({ signal });
-    const answer = answerShape.parse(answered);
-    if (answer.kind === 'other-network') return otherNetwork(answer.network, network);
+    const answer = answerSchema.parse(decoded);
+    if (answer.kind === 'other-network') return refuseOtherCluster(answer.network, network);
     if (answer.kind !== 'welcome' || networkOf(answer.genesis) === network) return ok(answer);
     return refuse('not-hedgerow', 'the host sent the genesis of another cluster');
   } catch (error) {
     stream.abort(error as Error);
-    const isLate = (error as Error).name === 'TimeoutError';
-    const why = isLate
-      ? `timed out after ${exchangeTimeoutMs / 1000} seconds. ${largePackets}`
+    const isTimeout = (error as Error).name === 'TimeoutError';
+    const why = isTimeout
+      ? `timed out after ${exchangeTimeoutMs / 1000} seconds. ${largePacketsAdvice}`
       : reasonOf(error);
     return refuse('not-hedgerow', `the host did not answer: ${why}`);
   }
 }
 
 /** Advice for a timeout on an established connection, where small packets evidently arrive. */
-const largePackets = `It may be busy, or the round trip may exceed ${maxRoundTripMs / 1000} s; or packets are too large for the path: lower the MTU of the interface, or have the router clamp the MSS`;
+const largePacketsAdvice = `It may be busy, or the round trip may exceed ${maxRoundTripMs / 1000} s; or packets are too large for the path: lower the MTU of the interface, or have the router clamp the MSS`;
 
-function otherNetwork(theirs: string, ours: NetworkId): Result<never, Refusal<DialFault>> {
+function refuseOtherCluster(
+  theirNetwork: string,
+  ourNetwork: NetworkId,
+): Result<never, Refusal<DialFault>> {
   return refuse(
     'other-network',
-    `other cluster: the agent there belongs to ${theirs.slice(0, 23)}..., and this host to ${ours.slice(0, 23)}... Separately created ` +
+    `other cluster: the agent there belongs to ${theirNetwork.slice(0, 23)}..., and this host to ${ourNetwork.slice(0, 23)}... Separately created ` +
       'clusters cannot merge; use a token from the right one.',
   );
 }

@@ -6,21 +6,21 @@ import type { MemberId } from '@hedgerow/core/crypto';
 import { peerIdFromString } from '@libp2p/peer-id';
 import type { Libp2p } from 'libp2p';
 import { callGuarded, detach, reportBug } from '../support/bugs.ts';
-import { answerStreams } from './answerStreams.ts';
+import { registerStreamHandlers } from './answerStreams.ts';
 import { dialWithEachKey, remoteAddresses } from './dial.ts';
 import { directVersions } from './directVersions.ts';
-import type { Doorkeeper } from './doorkeeper.ts';
+import type { ConnectionAdmission } from './doorkeeper.ts';
 import type { Outcome } from './exchangeQueue.ts';
 import { Exchanges } from './exchanges.ts';
-import { explainListen, levelOf, nothingToDial, refusedGossip } from './failures.ts';
+import { explainListen, logLevelFor, nothingToDial, rejectedGossipReason } from './failures.ts';
 import { maxGossipBytes, startGossip } from './gossip.ts';
 import { addressesOf, parseDialAddress } from './multiaddrs.ts';
 import { NameLogStreams } from './nameLogStreams.ts';
 import type { Services } from './node.ts';
 import { type Exchange, nameLogProtocol } from './protocols.ts';
 import { Redialer } from './redial.ts';
-import { Sessions, whyDropped } from './sessions.ts';
-import { Squeezer } from './squeeze.ts';
+import { dropReasons, Sessions } from './sessions.ts';
+import { Compressor } from './squeeze.ts';
 import { Traffic } from './traffic.ts';
 import type {
   DialFault,
@@ -39,11 +39,11 @@ export class Libp2pTransport implements Transport {
   readonly #options: TransportOptions;
   readonly #node: Libp2p<Services>;
   readonly #log: Log;
-  readonly #doorkeeper: Doorkeeper;
+  readonly #admission: ConnectionAdmission;
   readonly #sessions: Sessions;
   readonly #redialer: Redialer;
   readonly #traffic = new Traffic();
-  readonly #squeezer: Squeezer;
+  readonly #compressor: Compressor;
   readonly #onDemand: OnDemandConnections;
   readonly #nameLog: NameLogStreams;
   readonly #exchanges: Exchanges;
@@ -55,16 +55,16 @@ export class Libp2pTransport implements Transport {
     node: Libp2p<Services>,
     limits: Limits,
     log: Log,
-    doorkeeper: Doorkeeper,
+    admission: ConnectionAdmission,
   ) {
-    this.#doorkeeper = doorkeeper;
+    this.#admission = admission;
     this.#options = options;
     this.#node = node;
     this.#log = log;
     const { network, versions = directVersions } = options;
     const { maxQueuedBytes, idleMs, maxOnDemand } = limits;
-    const [squeezer, traffic] = [new Squeezer(network), this.#traffic];
-    this.#squeezer = squeezer;
+    const [compressor, traffic] = [new Compressor(network), this.#traffic];
+    this.#compressor = compressor;
     this.#sessions = new Sessions(
       {
         node,
@@ -72,28 +72,28 @@ export class Libp2pTransport implements Transport {
         versions,
         maxQueuedBytes,
         log,
-        membership: doorkeeper.membership,
+        membership: admission.membership,
         traffic,
-        squeezer,
+        compressor,
       },
       {
-        opened: (peer) => {
+        onOpened: (peer) => {
           this.#redialer.connected(peer);
           callGuarded(() => options.handlers.onConnected(peer, this.#sessions.roundTripMs(peer)));
           // Let `hello` go first: a peer that does not know this node yet accepts no other message.
           setImmediate(() => {
-            for (const message of this.#onDemand.begun(peer)) this.send(peer, message);
+            for (const message of this.#onDemand.takeQueued(peer)) this.send(peer, message);
           });
         },
-        closed: (peer, isSilent) => {
-          this.#traffic.ended(peer);
+        onClosed: (peer, isSilent) => {
+          this.#traffic.dropPeer(peer);
           this.#redialer.disconnected(peer);
           callGuarded(() => options.handlers.onDisconnected(peer, isSilent));
         },
-        received: (from, message) => callGuarded(() => options.handlers.onMessage(from, message)),
-        whyNot: (peer) => options.handlers.whyNot(peer),
-        turnedAway: (peer, message) => this.#redialer.refused(peer, message),
-        offended: (peer, fault) => this.#cutOff(peer, fault),
+        onMessage: (from, message) => callGuarded(() => options.handlers.onMessage(from, message)),
+        rejectionReason: (peer) => options.handlers.rejectionReason(peer),
+        onRejected: (peer, message) => this.#redialer.refused(peer, message),
+        onViolation: (peer, fault) => this.#blockPeer(peer, fault),
       },
     );
     this.#redialer = new Redialer({
@@ -104,13 +104,13 @@ export class Libp2pTransport implements Transport {
       onFault: (where, fault) => this.#reportFault(where, fault),
       dial: (addresses) => this.#dialPeer(addresses),
     });
-    const { placesOf } = options;
+    const { lookUpAddresses } = options;
     const parts = { node, redialer: this.#redialer, traffic, idleMs, maxOnDemand };
     const disconnect = (peer: MemberId): Promise<void> => this.disconnect(peer);
     this.#onDemand = new OnDemandConnections({
       ...parts,
       disconnect,
-      ...(placesOf ? { placesOf } : {}),
+      ...(lookUpAddresses ? { lookUpAddresses } : {}),
     });
     this.#exchanges = new Exchanges(node, network, (peer) => this.#sessions.roundTripMs(peer));
     this.#nameLog = this.#nameLogStreams(maxQueuedBytes);
@@ -121,7 +121,7 @@ export class Libp2pTransport implements Transport {
     return new NameLogStreams({
       node: this.#node,
       protocol: nameLogProtocol(network),
-      membership: this.#doorkeeper.membership,
+      membership: this.#admission.membership,
       traffic: this.#traffic,
       maxQueuedBytes,
       reach: (member) => this.#onDemand.reach(member, () => this.#sessions.isOpen(member)),
@@ -137,7 +137,7 @@ export class Libp2pTransport implements Transport {
     }
     await this.#sessions.start();
     await this.#nameLog.start();
-    await answerStreams(this.#node, this.#options, this.#doorkeeper.membership);
+    await registerStreamHandlers(this.#node, this.#options, this.#admission.membership);
     try {
       await this.#node.start();
     } catch (error) {
@@ -166,16 +166,17 @@ export class Libp2pTransport implements Transport {
 
   send(to: MemberId, message: Message): void {
     const pushed = this.#sessions.push(to, message);
-    if (pushed === 'queued' || (pushed === 'absent' && this.#onDemand.begin(to, message))) return;
+    if (pushed === 'queued' || (pushed === 'absent' && this.#onDemand.queueAndDial(to, message)))
+      return;
     this.#traffic.dropped();
-    if (pushed === 'absent') this.#redialer.hurry(to);
+    if (pushed === 'absent') this.#redialer.dialNow(to);
     const level = pushed === 'long' ? 'error' : 'debug';
-    this.#log(level, `dropped a ${message.type} message to ${to}: ${whyDropped[pushed]}`);
+    this.#log(level, `dropped a ${message.type} message to ${to}: ${dropReasons[pushed]}`);
   }
 
   sendNameLog(to: MemberId, frame: Uint8Array): void {
     this.#nameLog.send(to, frame);
-    if (!this.#sessions.isOpen(to)) this.#redialer.hurry(to);
+    if (!this.#sessions.isOpen(to)) this.#redialer.dialNow(to);
   }
 
   gossip(update: Uint8Array): void {
@@ -186,9 +187,9 @@ export class Libp2pTransport implements Transport {
         (reached) => {
           this.#log('debug', `gossiped ${update.length} bytes to ${reached.size} peers`);
           // A peer that has just connected has not subscribed to gossip yet, so send it the update directly.
-          const deaf = this.#sessions.open().filter((peer) => !reached.has(peer));
+          const unsubscribed = this.#sessions.openPeers().filter((peer) => !reached.has(peer));
           const message: Message = { type: 'syncUpdate', update, more: false };
-          for (const peer of deaf) this.send(peer, message);
+          for (const peer of unsubscribed) this.send(peer, message);
         },
         (error: Error) => this.#log('warn', `gossip failed: ${error.message}`),
       )
@@ -199,8 +200,8 @@ export class Libp2pTransport implements Transport {
     const members = to === undefined ? this.connected() : [to];
     for (const member of members) {
       // Send the keys only to members. A revoked node can connect with the old key, and must not learn the new one.
-      this.#doorkeeper.membership
-        .awaits(member)
+      this.#admission.membership
+        .waitForMember(member)
         .then((isMember) => (isMember ? this.#exchanges.send('keys', member, keyRing) : undefined))
         .catch(reportBug);
     }
@@ -209,8 +210,8 @@ export class Libp2pTransport implements Transport {
   async orderLeave(to: MemberId, order: Uint8Array): Promise<boolean> {
     const isDelivered = replyOf(await this.#exchanges.send('leave', to, order)) !== undefined;
     // In a large cluster the member may not be connected. Dial it now, so that a retry succeeds.
-    const places = isDelivered ? [] : this.#options.placesOf?.(to);
-    if (places?.length) this.#redialer.call(to, addressesOf(to, places));
+    const addresses = isDelivered ? [] : this.#options.lookUpAddresses?.(to);
+    if (addresses?.length) this.#redialer.dialOnDemand(to, addressesOf(to, addresses));
     return isDelivered;
   }
 
@@ -258,7 +259,7 @@ export class Libp2pTransport implements Transport {
 
   setPeers(peers: readonly PeerAddresses[], departed?: ReadonlySet<MemberId>): void {
     const members = peers.map(({ member, dial }) => [member, addressesOf(member, dial)] as const);
-    this.#doorkeeper.permanentPeers = new Set(peers.map(({ member }) => member));
+    this.#admission.permanentPeers = new Set(peers.map(({ member }) => member));
     this.#redialer.setMembers(new Map(members), departed);
   }
 
@@ -284,7 +285,7 @@ export class Libp2pTransport implements Transport {
   }
 
   connected(): readonly MemberId[] {
-    return this.#sessions.open();
+    return this.#sessions.openPeers();
   }
 
   versionOf(peer: MemberId): number | undefined {
@@ -310,29 +311,29 @@ export class Libp2pTransport implements Transport {
   #listenToGossip(): void {
     const { handlers } = this.#options;
     const { gossip } = this.#node.services;
-    this.#publish = startGossip(gossip, this.#squeezer, (from, update) => {
+    this.#publish = startGossip(gossip, this.#compressor, (from, update) => {
       const verdict = update === undefined ? 'reject' : handlers.checkGossip(from, update);
       this.#traffic.gossiped(update?.length ?? 0, verdict);
-      if (verdict === 'reject') this.#cutOff(from, refusedGossip);
+      if (verdict === 'reject') this.#blockPeer(from, rejectedGossipReason);
       return verdict;
     });
   }
 
   #reportFault(where: string, { code, message }: Refusal<DialFault>): void {
-    this.#log(levelOf(code), message, { where, code });
+    this.#log(logLevelFor(code), message, { where, code });
     callGuarded(() => this.#options.handlers.onDialFault?.(code));
   }
 
-  #cutOff(peer: MemberId, fault: string): void {
-    const seconds = this.#doorkeeper.keepOut(peer) / 1000;
+  #blockPeer(peer: MemberId, fault: string): void {
+    const seconds = this.#admission.blockPeer(peer) / 1000;
     this.#log('warn', `${peer} violated the protocol and is blocked for ${seconds} s: ${fault}`);
     detach(this.disconnect(peer));
   }
 
-  async #dialPeer(places: readonly string[]): Promise<Result<MemberId, Refusal<DialFault>>> {
+  async #dialPeer(addresses: readonly string[]): Promise<Result<MemberId, Refusal<DialFault>>> {
     const { key, keys, listen } = this.#options;
     const dialler = { self: key.member, listen };
-    const dialled = await dialWithEachKey(this.#node, places, dialler, keys().length);
+    const dialled = await dialWithEachKey(this.#node, addresses, dialler, keys().length);
     if (!dialled.ok) return dialled;
     const established = await this.#sessions.established(dialled.value);
     return established.ok ? ok(dialled.value.toString()) : established;

@@ -3,7 +3,7 @@ import { createServer } from 'node:net';
 import { networkInterfaces } from 'node:os';
 import { afterEach, expect, it } from 'vitest';
 import { defaultListen } from './index.ts';
-import { closeAll, started, until } from './testPeers.ts';
+import { closeAll, startPeer, until } from './testPeers.ts';
 
 afterEach(closeAll);
 
@@ -20,13 +20,13 @@ function freePort(): Promise<number> {
 it('by default, a node listens on each address family that its host has', async () => {
   const port = await freePort();
   const listen = defaultListen.map((address) => address.replace('4710', `${port}`));
-  const a = await started(1, { listen });
+  const a = await startPeer(1, { listen });
   const infos = Object.values(networkInterfaces()).flatMap((all = []) => all);
   const hosts = infos.some(({ address }) => address === '::1')
     ? ['/ip4/127.0.0.1', '/ip6/::1']
     : ['/ip4/127.0.0.1'];
   for (const [at, host] of hosts.entries()) {
-    const other = await started(2 + at, { listen: [] });
+    const other = await startPeer(2 + at, { listen: [] });
     expect(await other.transport.dial([`${host}/tcp/${port}`])).toMatchObject({ ok: true });
     await until(() => a.transport.connected().includes(other.member));
   }

@@ -4,14 +4,14 @@ import { ok, type Refusal, type Result, refuse } from '@hedgerow/core';
 import type { MemberId } from '@hedgerow/core/crypto';
 import type { Multiaddr } from '@multiformats/multiaddr';
 import { isMemberId } from '../identity/keys/index.ts';
-import { parseAgentAddress, writtenMember } from './agentAddress.ts';
+import { memberIdOf, parseAgentAddress } from './agentAddress.ts';
 import type { DialFault } from './types.ts';
 
 /** How many characters of an invalid address an error message quotes. */
-const maxShown = 400;
+const maxShownChars = 400;
 
 /** Only this many of a member's advertised addresses are dialled, because each may take seconds. */
-export const maxPlaces = 16;
+export const maxDialledAddresses = 16;
 
 /** An address to dial, and the member that is expected to answer there. */
 interface DialAddress {
@@ -23,13 +23,13 @@ interface DialAddress {
 export function parseDialAddress(text: string): Result<DialAddress, Refusal<DialFault>> {
   try {
     const address = parseAgentAddress(text);
-    const member = writtenMember(address);
+    const member = memberIdOf(address);
     if (member === undefined || isMemberId(member)) return ok({ address, member });
     throw new Error(`"${member}" is not a member id`);
   } catch (error) {
     return refuse(
       'bad-address',
-      `${JSON.stringify(text.slice(0, maxShown))} is not a valid agent address: ${(error as Error).message}. Write it like /ip4/192.0.2.1/tcp/4710 or /dns4/HOST/tcp/4710.`,
+      `${JSON.stringify(text.slice(0, maxShownChars))} is not a valid agent address: ${(error as Error).message}. Write it like /ip4/192.0.2.1/tcp/4710 or /dns4/HOST/tcp/4710.`,
     );
   }
 }
@@ -38,21 +38,21 @@ export function parseDialAddress(text: string): Result<DialAddress, Refusal<Dial
  * Caches the results of `addressesOf`, because each new announcement makes the node process all announcements again. An
  * announcement never changes. The cache stores strings, which are smaller than parsed multiaddrs.
  */
-const found = new WeakMap<readonly string[], readonly string[]>();
+const addressCache = new WeakMap<readonly string[], readonly string[]>();
 
-/** A member's first `maxPlaces` valid addresses, each ending in its id so that no other node can answer the dial. */
+/** A member's first `maxDialledAddresses` valid addresses, each ending in its id so that no other node can answer the dial. */
 export function addressesOf(member: MemberId, texts: readonly string[]): readonly string[] {
-  const known = found.get(texts);
+  const known = addressCache.get(texts);
   if (known !== undefined) return known;
-  const good: string[] = [];
+  const valid: string[] = [];
   for (const text of texts) {
-    if (good.length === maxPlaces) break;
+    if (valid.length === maxDialledAddresses) break;
     const parsed = parseDialAddress(text);
     if (!parsed.ok) continue;
-    const { address, member: named } = parsed.value;
-    if (named === member) good.push(`${address}`);
-    else if (named === undefined) good.push(`${address}/p2p/${member}`);
+    const { address, member: namedMember } = parsed.value;
+    if (namedMember === member) valid.push(`${address}`);
+    else if (namedMember === undefined) valid.push(`${address}/p2p/${member}`);
   }
-  found.set(texts, good);
-  return good;
+  addressCache.set(texts, valid);
+  return valid;
 }

@@ -1,5 +1,5 @@
 import { afterEach, expect, it } from 'vitest';
-import { bytes, closeAll, connect, type Peer, started, until } from './testPeers.ts';
+import { bytes, closeAll, connect, type Peer, startPeer, until } from './testPeers.ts';
 
 afterEach(closeAll);
 
@@ -9,19 +9,19 @@ function receiver(frames: string[], admits: (peer: string) => boolean): Promise<
     onConnected: () => {},
     onDisconnected: () => {},
     onMessage: () => {},
-    whyNot: () => '',
+    rejectionReason: () => '',
     onKeys: () => {},
     checkGossip: () => 'ignore' as const,
     onJoin: () => ({ kind: 'refused', code: 'no', message: 'no' }) as const,
     onNameLog: (_: string, frame: Uint8Array) => frames.push(Buffer.from(frame).toString()),
   };
-  return started(2, { handlers, admits });
+  return startPeer(2, { handlers, admits });
 }
 
 it('a name log message opens an on-demand connection, even after a disconnection', async () => {
   const frames: string[] = [];
   const to = await receiver(frames, () => true);
-  const { transport } = await started(1, { placesOf: () => to.transport.addresses() });
+  const { transport } = await startPeer(1, { lookUpAddresses: () => to.transport.addresses() });
   for (const text of ['before', 'after']) {
     await until(() => {
       transport.sendNameLog(to.member, bytes(text));
@@ -34,7 +34,7 @@ it('a name log message opens an on-demand connection, even after a disconnection
 
 it('an open stream delivers nothing once its sender is no longer a member', async () => {
   const frames: string[] = [];
-  const from = await started(1);
+  const from = await startPeer(1);
   const to = await receiver(frames, () => frames.length === 0);
   await connect(from, to);
   for (const text of ['member', 'revoked']) from.transport.sendNameLog(to.member, bytes(text));

@@ -8,9 +8,9 @@ import { lpStream } from '@libp2p/utils';
 import type { Libp2p } from 'libp2p';
 import { callGuarded, detach } from '../support/bugs.ts';
 import type { MembershipCheck } from './gate.ts';
-import { turnSharer } from './inbox.ts';
+import { createYielder } from './inbox.ts';
 import { createOutbox, type Outbox } from './outbox.ts';
-import { allowedMs } from './protocols.ts';
+import { roundTripsTimeoutMs } from './protocols.ts';
 import type { Traffic } from './traffic.ts';
 
 interface Options {
@@ -25,9 +25,9 @@ interface Options {
 }
 
 /** The limits on streams per peer. Each direction allows two, so that a new stream can replace an old one. */
-const streams = { maxInboundStreams: 2, maxOutboundStreams: 2 };
+const streamLimits = { maxInboundStreams: 2, maxOutboundStreams: 2 };
 /** The most frames that wait for a stream to open. */
-const maxEarlyFrames = 16;
+const maxPendingFrames = 16;
 
 /** Sends and receives the name log's frames. It opens a stream to a member when it has a frame for that member. */
 export class NameLogStreams {
@@ -44,7 +44,7 @@ export class NameLogStreams {
     return node.handle(
       protocol,
       (stream, { remotePeer }) => detach(this.#read(remotePeer.toString(), stream)),
-      streams,
+      streamLimits,
     );
   }
 
@@ -54,18 +54,18 @@ export class NameLogStreams {
     const queue = this.#outgoing.get(to);
     if (queue === undefined) detach(this.#open(to, [frame]));
     else if (Array.isArray(queue)) {
-      if (queue.length < maxEarlyFrames) queue.push(frame);
+      if (queue.length < maxPendingFrames) queue.push(frame);
     } else if (queue.push(frame)) traffic.sent(frame.length, to);
     else traffic.dropped();
   }
 
-  async #open(to: MemberId, early: Uint8Array[]): Promise<void> {
-    this.#outgoing.set(to, early);
+  async #open(to: MemberId, pendingFrames: Uint8Array[]): Promise<void> {
+    this.#outgoing.set(to, pendingFrames);
     const stream = await this.#dial(to).catch(() => undefined);
     if (stream?.status !== 'open') return void this.#outgoing.delete(to);
     stream.addEventListener('close', () => this.#outgoing.delete(to), { once: true });
     this.#outgoing.set(to, createOutbox(stream, this.#options.maxQueuedBytes));
-    for (const frame of early) this.send(to, frame);
+    for (const frame of pendingFrames) this.send(to, frame);
   }
 
   async #dial(to: MemberId): Promise<Stream | undefined> {
@@ -74,8 +74,8 @@ export class NameLogStreams {
     // Use the newest connection, which is the most likely to work after the peer has restarted.
     const connection = node.getConnections(peerIdFromString(to)).at(-1);
     return connection?.newStream(protocol, {
-      signal: AbortSignal.timeout(allowedMs(2)),
-      ...streams,
+      signal: AbortSignal.timeout(roundTripsTimeoutMs(2)),
+      ...streamLimits,
     });
   }
 
@@ -85,14 +85,14 @@ export class NameLogStreams {
       maxDataLength: maxFrameBytes,
       maxBufferSize: 4 * maxFrameBytes,
     });
-    const shareTurn = turnSharer(stream);
+    const maybeYield = createYielder(stream);
     try {
       while (membership.admits(from)) {
         const frame = (await frames.read()).subarray();
         if (!membership.admits(from)) break;
         traffic.received(frame.length, from);
         callGuarded(() => receive(from, frame));
-        await shareTurn(frame.length);
+        await maybeYield(frame.length);
       }
       stream.abort(new Error('the peer is not a member'));
     } catch (error) {

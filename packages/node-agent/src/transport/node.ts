@@ -6,12 +6,12 @@ import { noise } from '@libp2p/noise';
 import { createLibp2p, type Libp2p } from 'libp2p';
 import type { AgentKey } from '../identity/keys/index.ts';
 import type { GossipService } from './gossip.ts';
-import { maxPlaces } from './multiaddrs.ts';
+import { maxDialledAddresses } from './multiaddrs.ts';
 import { noiseCrypto } from './noiseCrypto.ts';
-import { provenKey } from './preSharedKey.ts';
-import { allowedMs, dialMs, handshakeMs } from './protocols.ts';
+import { pskProtector } from './preSharedKey.ts';
+import { dialTimeoutMs, handshakeTimeoutMs, roundTripsTimeoutMs } from './protocols.ts';
 import { stagedTcp } from './stagedTcp.ts';
-import { maxStretch } from './stretch.ts';
+import { maxTimeoutFactor } from './stretch.ts';
 import type { Limits } from './types.ts';
 import { watchedMuxer } from './watchedMuxer.ts';
 
@@ -44,19 +44,19 @@ export const defaultLimits: Limits = {
 };
 
 /** The time limit for negotiating a protocol, which takes one round trip for each version that is offered. */
-const negotiationTimeoutMs = allowedMs(4);
+const negotiationTimeoutMs = roundTripsTimeoutMs(4);
 
 /** Creates a libp2p node with gossip, without starting it. */
 export function createNode(options: NodeOptions, gossip: GossipService): Promise<Libp2p<Services>> {
   return createLibp2p<Services>({
-    ...common(options),
+    ...commonOptions(options),
     services: { gossip },
   }).then(withoutPeerRecords);
 }
 
 /** A node without gossip, which a joining node uses to send its join request. */
 export function createBareNode(options: NodeOptions): Promise<Libp2p> {
-  return createLibp2p({ ...common(options), services: {} });
+  return createLibp2p({ ...commonOptions(options), services: {} });
 }
 
 /**
@@ -78,43 +78,45 @@ function withoutPeerRecords(node: Libp2p<Services>): Libp2p<Services> {
  * A shared logger that prints nothing. Without it, libp2p builds several loggers for each connection and stream,
  * although they print only if `DEBUG` is set.
  */
-const silent: Logger = Object.assign(() => {}, {
+const silentLogger: Logger = Object.assign(() => {}, {
   enabled: false,
   error: () => {},
   trace: () => {},
-  newScope: () => silent,
+  newScope: () => silentLogger,
 });
 
-function common(options: NodeOptions): Parameters<typeof createLibp2p>[0] & { start: false } {
+function commonOptions(
+  options: NodeOptions,
+): Parameters<typeof createLibp2p>[0] & { start: false } {
   const { key, keys, listen, advertise, limits, onWrongKey, gater = {} } = options;
   // At its own limit, libp2p would refuse or close connections even to guardians. Set it so high that the limits of
-  // `Doorkeeper` apply first.
+  // `ConnectionAdmission` apply first.
   const maxConnections = 2 * limits.maxConnections + limits.maxOnDemand;
   return {
     start: false,
-    ...('DEBUG' in process.env ? {} : { logger: { forComponent: () => silent } }),
+    ...('DEBUG' in process.env ? {} : { logger: { forComponent: () => silentLogger } }),
     privateKey: key.privateKey,
     addresses: { listen: [...listen], announce: [...advertise] },
     transports: [stagedTcp(maxConnections + 2 * limits.maxPending)],
     connectionEncrypters: [noise({ crypto: noiseCrypto })],
     streamMuxers: [watchedMuxer()],
-    connectionProtector: provenKey(keys, onWrongKey, options.pollKey),
+    connectionProtector: pskProtector(keys, onWrongKey, options.pollKey),
     connectionGater: gater,
     // Turn off libp2p's connection monitor, because `watchedMuxer` detects dead connections.
     connectionMonitor: { enabled: false },
     connectionManager: {
       maxConnections,
-      // Set this limit so high that `Doorkeeper` aborts slow handshakes before libp2p refuses new ones.
+      // Set this limit so high that `ConnectionAdmission` aborts slow handshakes before libp2p refuses new ones.
       maxIncomingPendingConnections: 16 * limits.maxPending,
       inboundConnectionThreshold: limits.maxInboundPerSecond,
       maxParallelDials: 16,
-      maxPeerAddrsToDial: maxPlaces,
+      maxPeerAddrsToDial: maxDialledAddresses,
       // Keep the advertised order: the member knows best which of its addresses others can reach.
       addressSorter: () => 0,
-      dialTimeout: dialMs,
+      dialTimeout: dialTimeoutMs,
       // These two cannot adapt, so set them so high that the timeouts of `stagedTcp` apply first.
-      addressDialTimeout: maxStretch * handshakeMs,
-      inboundUpgradeTimeout: maxStretch * handshakeMs,
+      addressDialTimeout: maxTimeoutFactor * handshakeTimeoutMs,
+      inboundUpgradeTimeout: maxTimeoutFactor * handshakeTimeoutMs,
       outboundStreamProtocolNegotiationTimeout: negotiationTimeoutMs,
       inboundStreamProtocolNegotiationTimeout: negotiationTimeoutMs,
     },

@@ -20,14 +20,14 @@ const keyBytes = 32;
 const curve = { kty: 'OKP', crv: 'X25519' };
 
 /** Caches the `KeyObject` of each private key, because creating one derives the public key again. */
-const imported = new WeakMap<object, KeyObject>();
+const keyObjectCache = new WeakMap<object, KeyObject>();
 
 function privateKeyOf(secret: { subarray(): Uint8Array }): KeyObject {
-  const known = imported.get(secret);
+  const known = keyObjectCache.get(secret);
   if (known !== undefined) return known;
   const der = Buffer.concat([pkcs8Header, secret.subarray()]);
   const key = createPrivateKey({ key: der, format: 'der', type: 'pkcs8' });
-  imported.set(secret, key);
+  keyObjectCache.set(secret, key);
   return key;
 }
 
@@ -53,20 +53,22 @@ const nativeCrypto: ICryptoInterface = {
     const publicKey = createPublicKey({ key: { ...curve, x }, format: 'jwk' });
     return diffieHellman({ privateKey: privateKeyOf(ours), publicKey });
   },
-  chaCha20Poly1305Encrypt(plaintext, nonce, associated, key) {
+  chaCha20Poly1305Encrypt(plaintext, nonce, associatedData, key) {
     const cipher = createCipheriv(cipherName, key, nonce, { authTagLength });
-    if (associated.length > 0) cipher.setAAD(associated, { plaintextLength: plaintext.length });
+    if (associatedData.length > 0)
+      cipher.setAAD(associatedData, { plaintextLength: plaintext.length });
     return Buffer.concat([
       cipher.update(plaintext.subarray()),
       cipher.final(),
       cipher.getAuthTag(),
     ]);
   },
-  chaCha20Poly1305Decrypt(ciphertext, nonce, associated, key) {
+  chaCha20Poly1305Decrypt(ciphertext, nonce, associatedData, key) {
     const sealed = ciphertext.subarray();
     const body = sealed.subarray(0, -authTagLength);
     const decipher = createDecipheriv(cipherName, key, nonce, { authTagLength });
-    if (associated.length > 0) decipher.setAAD(associated, { plaintextLength: body.length });
+    if (associatedData.length > 0)
+      decipher.setAAD(associatedData, { plaintextLength: body.length });
     decipher.setAuthTag(sealed.subarray(-authTagLength));
     const plaintext = decipher.update(body);
     // This call throws if the message is not authentic.

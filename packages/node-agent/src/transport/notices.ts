@@ -11,7 +11,7 @@ const maxBytes = 1024;
 const { streams, timeoutMs } = noticeRules;
 
 /** Receives members' notices on this protocol. */
-export async function takeNotices(
+export async function handleNotices(
   node: Libp2p,
   protocol: string,
   membership: MembershipCheck,
@@ -22,7 +22,7 @@ export async function takeNotices(
     async (stream, { remotePeer }) => {
       const from = remotePeer.toString();
       try {
-        if (!(await membership.awaits(from))) throw new Error('the peer is not a member');
+        if (!(await membership.waitForMember(from))) throw new Error('the peer is not a member');
         const signal = AbortSignal.timeout(timeoutMs);
         const notice = (
           await lpStream(stream, { maxDataLength: maxBytes }).read({ signal })

@@ -31,15 +31,15 @@ export function createOutbox(stream: Stream, maxQueuedBytes: number): Outbox {
   const frames = lpStream(stream, { maxDataLength: 1 + maxFrameBytes });
   const waiting: Uint8Array[] = [];
   const urgent: Uint8Array[] = [];
-  const take = (): Uint8Array | undefined => urgent.shift() ?? waiting.shift();
+  const dequeue = (): Uint8Array | undefined => urgent.shift() ?? waiting.shift();
   let queuedBytes = 0;
   let pumping = false;
-  let pumped: Promise<void> = Promise.resolve();
+  let pumpDone: Promise<void> = Promise.resolve();
 
   async function pump(): Promise<void> {
     pumping = true;
     try {
-      for (let next = take(); next !== undefined; next = take()) {
+      for (let next = dequeue(); next !== undefined; next = dequeue()) {
         await frames.write(next);
         queuedBytes -= next.length;
       }
@@ -60,7 +60,7 @@ export function createOutbox(stream: Stream, maxQueuedBytes: number): Outbox {
         return false;
       (isUrgent ? urgent : waiting).push(frame);
       queuedBytes += frame.length;
-      if (!pumping) pumped = pump();
+      if (!pumping) pumpDone = pump();
       return true;
     },
     close: async (signal) => {
@@ -70,7 +70,7 @@ export function createOutbox(stream: Stream, maxQueuedBytes: number): Outbox {
       });
       const abort = (): void => stream.abort(new Error('the peer did not read to the end'));
       signal.addEventListener('abort', abort, { once: true });
-      await pumped;
+      await pumpDone;
       await stream.close({ signal }).catch(abort);
       await closed;
     },

@@ -1,6 +1,6 @@
 import { byteStream, multiaddrConnectionPair } from '@libp2p/utils';
 import { expect, test } from 'vitest';
-import { underKey } from './preSharedKey.ts';
+import { encryptConnection } from './preSharedKey.ts';
 
 const key = new Uint8Array(32).fill(7);
 const signal = AbortSignal.timeout(60_000);
@@ -8,7 +8,10 @@ const signal = AbortSignal.timeout(60_000);
 /** Two ends of a connection under these keys. */
 async function ends(theirs: Uint8Array = key) {
   const [one, other] = multiaddrConnectionPair();
-  const both = [underKey(one, key, signal), underKey(other, theirs, signal)] as const;
+  const both = [
+    encryptConnection(one, key, signal),
+    encryptConnection(other, theirs, signal),
+  ] as const;
   const [here, there] = await Promise.all(both);
   return { here: byteStream(here), there: byteStream(there) };
 }

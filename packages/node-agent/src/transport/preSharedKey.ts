@@ -5,13 +5,13 @@
 import { createHmac, randomBytes } from 'node:crypto';
 import type { ConnectionProtector, MessageStream, MultiaddrConnection } from '@libp2p/interface';
 import { AbstractMultiaddrConnection, byteStream } from '@libp2p/utils';
-import { allowedMs } from './protocols.ts';
+import { roundTripsTimeoutMs } from './protocols.ts';
 import { SlowHandshakeError } from './stagedTcp.ts';
 import { type Cipher, streamCipher } from './streamCipher.ts';
-import { withinStretched } from './stretch.ts';
+import { withAdaptiveTimeout } from './stretch.ts';
 
 /** How long a peer may take to show that it has the pre-shared key. */
-const handshakeTimeoutMs = allowedMs(2);
+const handshakeTimeoutMs = roundTripsTimeoutMs(2);
 
 /**
  * The first bytes that each side sends encrypted. They only detect a wrong key: an attacker could echo them. The
@@ -29,16 +29,16 @@ class NoHandshakeError extends Error {
   override name = 'NoHandshakeError';
 }
 
-/** The dialler identifies its key by `nameLength` bytes: a salt of `saltLength` bytes, and then a truncated hash. */
+/** The dialler identifies its key by `keyIdLength` bytes: a salt of `saltLength` bytes, and then a truncated hash. */
 const saltLength = 8;
-const nameLength = 16;
+const keyIdLength = 16;
 
 /**
  * A protector for `createLibp2p`. `keys` returns the accepted keys, the preferred one first. The dialler identifies its
  * key, so that two can be in use during a rotation. After an address refuses one key, the next dial to it uses the next
  * key. `onWrongKey` gets the address of an inbound peer with an unknown key. Only inbound peers may use `pollKey`.
  */
-export function provenKey(
+export function pskProtector(
   keys: () => readonly Uint8Array[],
   onWrongKey: (address: string) => void,
   pollKey?: Uint8Array,
@@ -46,48 +46,52 @@ export function provenKey(
   const refusals = new Map<string, number>();
   return () => ({
     protect: (connection, options) =>
-      withinStretched(handshakeTimeoutMs, async (late) => {
+      withAdaptiveTimeout(handshakeTimeoutMs, async (timeout) => {
         // Abort as soon as the connection closes. Otherwise libp2p would count it as pending until the timeout.
         const closed = new AbortController();
         connection.addEventListener('close', () => closed.abort(), { once: true });
-        const signals = [late, closed.signal];
+        const signals = [timeout, closed.signal];
         if (options?.signal !== undefined) signals.push(options.signal);
         const signal = AbortSignal.any(signals);
-        const where = addressOf(connection);
-        const known = keys();
-        if (known.length === 1) refusals.clear();
-        const refused = refusals.get(where) ?? 0;
-        const agreed =
+        const address = addressOf(connection);
+        const acceptedKeys = keys();
+        if (acceptedKeys.length === 1) refusals.clear();
+        const refusalCount = refusals.get(address) ?? 0;
+        const selected =
           connection.direction === 'outbound'
-            ? await announce(connection, known[refused % known.length], signal)
-            : await recognise(connection, known, pollKey, signal);
-        const stream = await exchangeProofs(agreed, signal).catch((cause: Error) => {
-          throw late.aborted ? new SlowHandshakeError('', { cause }) : cause;
+            ? await announceKey(
+                connection,
+                acceptedKeys[refusalCount % acceptedKeys.length],
+                signal,
+              )
+            : await identifyKey(connection, acceptedKeys, pollKey, signal);
+        const stream = await exchangeProofs(selected, signal).catch((cause: Error) => {
+          throw timeout.aborted ? new SlowHandshakeError('', { cause }) : cause;
         });
         if (stream !== undefined) return stream;
         // An outbound failure is logged like any other failed dial, so only an inbound one calls `onWrongKey`.
-        if (connection.direction === 'outbound') refusals.set(where, refused + 1);
-        else onWrongKey(where);
+        if (connection.direction === 'outbound') refusals.set(address, refusalCount + 1);
+        else onWrongKey(address);
         throw new WrongKeyError('the other side has another pre-shared key');
       }),
   });
 }
 
 /** A raw connection, and the key that is tried on it. */
-interface Agreed {
+interface SelectedKey {
   readonly connection: MessageStream;
   readonly psk: Uint8Array;
 }
 
 /** Tells the listener which key the dialler uses, by a salted hash that only holders of the key can check. */
-async function announce(
+async function announceKey(
   connection: MessageStream,
   psk: Uint8Array | undefined,
   signal: AbortSignal,
-): Promise<Agreed> {
+): Promise<SelectedKey> {
   if (psk === undefined) throw new Error('a host without a pre-shared key');
   const bytes = byteStream(connection);
-  await bytes.write(nameOf(psk, randomBytes(saltLength)), { signal });
+  await bytes.write(keyIdOf(psk, randomBytes(saltLength)), { signal });
   return { connection: bytes.unwrap(), psk };
 }
 
@@ -95,41 +99,41 @@ async function announce(
  * Finds the key that the dialler identified. If it is unknown, uses the first key, so that the proof fails on both
  * sides. A node that has no cluster's key yet hangs up instead.
  */
-async function recognise(
+async function identifyKey(
   connection: MessageStream,
   keys: readonly Uint8Array[],
   pollKey: Uint8Array | undefined,
   signal: AbortSignal,
-): Promise<Agreed> {
+): Promise<SelectedKey> {
   const bytes = byteStream(connection);
-  const name = await bytes.read({ bytes: nameLength, signal }).catch((error: Error) => {
+  const name = await bytes.read({ bytes: keyIdLength, signal }).catch((error: Error) => {
     throw new NoHandshakeError(`invalid key name: ${error.message}`);
   });
   const keyId = name.subarray();
   const salt = keyId.subarray(0, saltLength);
-  const psk = [...keys, pollKey].find((key) => key && nameOf(key, salt).equals(keyId)) ?? keys[0];
+  const psk = [...keys, pollKey].find((key) => key && keyIdOf(key, salt).equals(keyId)) ?? keys[0];
   if (psk === undefined) throw new NoHandshakeError('this host belongs to no cluster yet');
   return { connection: bytes.unwrap(), psk };
 }
 
-function nameOf(psk: Uint8Array, salt: Uint8Array): Buffer {
+function keyIdOf(psk: Uint8Array, salt: Uint8Array): Buffer {
   const hash = createHmac('sha256', psk).update(salt).digest();
-  return Buffer.concat([salt, hash]).subarray(0, nameLength);
+  return Buffer.concat([salt, hash]).subarray(0, keyIdLength);
 }
 
 /** The encrypted connection, or undefined if the peer has another key. */
 async function exchangeProofs(
-  { connection, psk }: Agreed,
+  { connection, psk }: SelectedKey,
   signal: AbortSignal,
 ): Promise<MessageStream | undefined> {
   try {
-    const bytes = byteStream(await underKey(connection, psk, signal));
-    const [theirs] = await Promise.all([
+    const bytes = byteStream(await encryptConnection(connection, psk, signal));
+    const [remoteProof] = await Promise.all([
       bytes.read({ bytes: proof.length, signal }),
       bytes.write(proof, { signal }),
     ]);
     const stream = bytes.unwrap();
-    return Buffer.from(theirs.subarray()).equals(proof) ? stream : undefined;
+    return Buffer.from(remoteProof.subarray()).equals(proof) ? stream : undefined;
   } catch (error) {
     throw new NoHandshakeError(
       `no handshake under the pre-shared key: ${(error as Error).message}`,
@@ -144,26 +148,33 @@ function addressOf(connection: MessageStream): string {
 }
 
 /** The length of ChaCha20's IV. Its first four bytes are the block counter, which starts at 0. */
-const startLength = 16;
-const countLength = 4;
+const ivLength = 16;
+const counterLength = 4;
 
-type Sent = ReturnType<AbstractMultiaddrConnection['sendData']>;
+type SendResult = ReturnType<AbstractMultiaddrConnection['sendData']>;
 type Data = Parameters<AbstractMultiaddrConnection['sendData']>[0];
 
 /** Exchanges random IVs, and returns the connection encrypted with the 32-byte `key`. Rejects if the signal aborts. */
-export async function underKey(
+export async function encryptConnection(
   connection: MessageStream,
   key: Uint8Array,
   signal: AbortSignal,
 ): Promise<MessageStream> {
   const bytes = byteStream(connection);
-  const ours = Buffer.concat([Buffer.alloc(countLength), randomBytes(startLength - countLength)]);
-  const [theirs] = await Promise.all([
-    bytes.read({ bytes: startLength, signal }),
-    bytes.write(ours, { signal }),
+  const localIv = Buffer.concat([
+    Buffer.alloc(counterLength),
+    randomBytes(ivLength - counterLength),
   ]);
-  const below = bytes.unwrap() as MultiaddrConnection;
-  return new KeyedConnection(below, streamCipher(key, ours), streamCipher(key, theirs.subarray()));
+  const [remoteIv] = await Promise.all([
+    bytes.read({ bytes: ivLength, signal }),
+    bytes.write(localIv, { signal }),
+  ]);
+  const inner = bytes.unwrap() as MultiaddrConnection;
+  return new KeyedConnection(
+    inner,
+    streamCipher(key, localIv),
+    streamCipher(key, remoteIv.subarray()),
+  );
 }
 
 /**
@@ -175,20 +186,20 @@ export async function underKey(
  * one chunk of 0.7 MB or a few thousand connections, that crashes the process about a thousand messages later.
  */
 class KeyedConnection extends AbstractMultiaddrConnection {
-  readonly #below: MultiaddrConnection;
+  readonly #inner: MultiaddrConnection;
   readonly #encrypt: Cipher;
 
-  constructor(below: MultiaddrConnection, encrypt: Cipher, decrypt: Cipher) {
-    const { remoteAddr, direction, log } = below;
+  constructor(inner: MultiaddrConnection, encrypt: Cipher, decrypt: Cipher) {
+    const { remoteAddr, direction, log } = inner;
     super({ remoteAddr, direction, log: log.newScope('key') });
-    this.#below = below;
+    this.#inner = inner;
     this.#encrypt = encrypt;
-    below.addEventListener('message', ({ data }) => {
+    inner.addEventListener('message', ({ data }) => {
       const parts = data instanceof Uint8Array ? [data] : data;
       for (const part of parts) this.onData(decrypt(part));
     });
-    below.addEventListener('drain', () => this.onMuxerDrain());
-    below.addEventListener('close', ({ error, local }) => {
+    inner.addEventListener('drain', () => this.onMuxerDrain());
+    inner.addEventListener('close', ({ error, local }) => {
       if (error === undefined) this.onTransportClosed();
       else if (local === true) this.abort(error);
       else this.onRemoteReset();
@@ -196,23 +207,23 @@ class KeyedConnection extends AbstractMultiaddrConnection {
   }
 
   override async sendClose(options?: Parameters<MultiaddrConnection['close']>[0]): Promise<void> {
-    await this.#below.close(options);
+    await this.#inner.close(options);
   }
 
-  override sendData(data: Data): Sent {
-    const canSendMore = this.#below.send(this.#encrypt(data.subarray()));
+  override sendData(data: Data): SendResult {
+    const canSendMore = this.#inner.send(this.#encrypt(data.subarray()));
     return { sentBytes: data.byteLength, canSendMore };
   }
 
   override sendReset(error: Error): void {
-    this.#below.abort(error);
+    this.#inner.abort(error);
   }
 
   override sendPause(): void {
-    this.#below.pause();
+    this.#inner.pause();
   }
 
   override sendResume(): void {
-    this.#below.resume();
+    this.#inner.resume();
   }
 }

@@ -3,7 +3,7 @@ import type { NetworkId } from '@hedgerow/core/crypto';
 import { directVersions } from './directVersions.ts';
 
 /** How many hex digits of the cluster id appear in protocol names. Every signature covers the whole id. */
-const shownDigits = 16;
+const clusterIdDigits = 16;
 
 /** The protocol for join requests. It names no cluster, because a joining node belongs to none yet. */
 export const joinProtocol = '/hedgerow/join/2';
@@ -16,12 +16,12 @@ export function directProtocol(
   network: NetworkId,
   version: number = directVersions[0].version,
 ): string {
-  return `/hedgerow/${shortOf(network)}/direct/${version}`;
+  return `/hedgerow/${shortClusterId(network)}/direct/${version}`;
 }
 
 /** The protocol that replicates the names of `durable=only` pools. */
 export function nameLogProtocol(network: NetworkId): string {
-  return `/hedgerow/${shortOf(network)}/names/1`;
+  return `/hedgerow/${shortClusterId(network)}/names/1`;
 }
 
 const exchangeVersions = {
@@ -40,7 +40,7 @@ export type Exchange = keyof typeof exchangeVersions;
 
 /** The protocol of an exchange in one cluster. */
 export function exchangeProtocol(network: NetworkId, exchange: Exchange): string {
-  return `/hedgerow/${shortOf(network)}/${exchange}/${exchangeVersions[exchange]}`;
+  return `/hedgerow/${shortClusterId(network)}/${exchange}/${exchangeVersions[exchange]}`;
 }
 
 /**
@@ -49,15 +49,15 @@ export function exchangeProtocol(network: NetworkId, exchange: Exchange): string
  */
 export const gossipTopic = 'e5';
 
-function shortOf(network: NetworkId): string {
-  return network.slice('sha256:'.length, 'sha256:'.length + shownDigits);
+function shortClusterId(network: NetworkId): string {
+  return network.slice('sha256:'.length, 'sha256:'.length + clusterIdDigits);
 }
 
 /** The round-trip time of the slowest supported link. The transport's timeouts are multiples of it. */
 export const maxRoundTripMs = 2_000;
 
 /** Returns the timeout, in milliseconds, for this many round trips. It adds a second for processing at both ends. */
-export function allowedMs(roundTrips: number): number {
+export function roundTripsTimeoutMs(roundTrips: number): number {
   return roundTrips * maxRoundTripMs + 1_000;
 }
 
@@ -65,7 +65,7 @@ export function allowedMs(roundTrips: number): number {
  * The time limit of a handshake. It covers TCP, the pre-shared key, the negotiation of the encryption, Noise, and the
  * negotiation of the multiplexer.
  */
-export const handshakeMs: number = allowedMs(7);
+export const handshakeTimeoutMs: number = roundTripsTimeoutMs(7);
 
 /** The time limit of a dial. It covers one address that drops packets, followed by a slow handshake at the next. */
-export const dialMs: number = allowedMs(1) + handshakeMs;
+export const dialTimeoutMs: number = roundTripsTimeoutMs(1) + handshakeTimeoutMs;

@@ -16,11 +16,11 @@ export async function handleQueries(
   membership: MembershipCheck,
   handlers: TransportOptions['handlers'],
 ): Promise<void> {
-  const replies = new RateLimiter(rate);
+  const limiter = new RateLimiter(rate);
   const handle: Parameters<Libp2p['handle']>[1] = async (stream, { remotePeer }) => {
     try {
       if (!membership.admits(remotePeer.toString())) throw new Error('the peer is not a member');
-      replies.consume(remotePeer.toString());
+      limiter.consume(remotePeer.toString());
       const signal = AbortSignal.timeout(timeoutMs);
       const frames = lpStream(stream, { maxDataLength: maxQuestionBytes });
       const question = (await frames.read({ signal })).subarray();

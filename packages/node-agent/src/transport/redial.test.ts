@@ -147,7 +147,7 @@ describe('the redialer', () => {
     many.redialer.stop();
     const full = world(nameOf, { freeSlot: () => false });
     full.redialer.setMembers(members);
-    full.redialer.call('member-x100', ['/ip4/192.0.2.1/tcp/101']);
+    full.redialer.dialOnDemand('member-x100', ['/ip4/192.0.2.1/tcp/101']);
     full.redialer.start();
     await vi.advanceTimersByTimeAsync(minute);
     expect([...full.connected].sort()).toEqual([...members.keys()].sort());
@@ -162,7 +162,7 @@ describe('the redialer', () => {
     async (_, count, end) => {
       const { attempts, redialer } = world(end);
       redialer.start();
-      for (let at = 0; at < 200; at += 1) redialer.call(`member-${at}`, [`${at}`]);
+      for (let at = 0; at < 200; at += 1) redialer.dialOnDemand(`member-${at}`, [`${at}`]);
       await vi.advanceTimersByTimeAsync(5_000);
       expect(attempts).toHaveLength(count);
       redialer.stop();
@@ -174,9 +174,9 @@ describe('the redialer', () => {
       address === 'on' ? 'member-on' : 'refused',
     );
     redialer.start();
-    for (let at = 0; at < 20; at += 1) redialer.call(`member-${at}`, ['off']);
+    for (let at = 0; at < 20; at += 1) redialer.dialOnDemand(`member-${at}`, ['off']);
     await vi.advanceTimersByTimeAsync(9_000);
-    redialer.call('member-on', ['on']);
+    redialer.dialOnDemand('member-on', ['on']);
     await vi.advanceTimersByTimeAsync(500);
     expect([...connected]).toEqual(['member-on']);
     redialer.stop();

@@ -7,16 +7,16 @@ import { redialMs } from '@hedgerow/core/cluster';
 import type { MemberId } from '@hedgerow/core/crypto';
 import { RateLimiter } from '@libp2p/utils';
 import { detach } from '../support/bugs.ts';
-import { stretch } from './stretch.ts';
+import { timeoutFactor } from './stretch.ts';
 import {
-  type Dialled,
+  type DialResult,
+  isDialling,
   isSelf,
-  isUnderway,
-  move,
   newTarget,
-  rotated,
-  settle,
+  resetBackoff,
+  rotateAddresses,
   type Target,
+  updateAddresses,
 } from './target.ts';
 import type { DialFault, DialState } from './types.ts';
 
@@ -24,25 +24,27 @@ import type { DialFault, DialState } from './types.ts';
  * Members that were never connected get at most `points` unsuccessful dials in total per `duration` seconds. First
  * attempts and retries are counted separately.
  */
-const bound = { points: 32, duration: 30 };
+const unverifiedDialRate = { points: 32, duration: 30 };
 
 /**
  * Rate-limits dials to members that were never connected. An attacker could otherwise cause many costly dials by
  * announcing fictitious members with sixteen addresses each. The limit does not cut off a real member, which also dials
  * this node. Successful dials do not count, because a census may dial a thousand members for the first time.
  */
-class Unmet {
-  readonly #attempts = new RateLimiter(bound);
+class UnverifiedDialLimiter {
+  readonly #attempts = new RateLimiter(unverifiedDialRate);
 
   /** How long the rate limit delays the next dial to this target, in milliseconds. */
   waitMs(target: Target): number {
-    const spent = target.isReal ? undefined : this.#attempts.get(kindOf(target));
-    return spent !== undefined && spent.consumedPoints >= bound.points ? spent.msBeforeNext : 0;
+    const usage = target.isKnownToExist ? undefined : this.#attempts.get(kindOf(target));
+    return usage !== undefined && usage.consumedPoints >= unverifiedDialRate.points
+      ? usage.msBeforeNext
+      : 0;
   }
 
   /** Dials the target. The attempt counts toward the rate limit unless the target answers. */
-  async attempt(target: Target, dial: () => Promise<Dialled>): Promise<void> {
-    if (target.isReal) return void (await dial());
+  async attempt(target: Target, dial: () => Promise<DialResult>): Promise<void> {
+    if (target.isKnownToExist) return void (await dial());
     const kind = kindOf(target);
     this.#attempts.penalty(kind);
     if ((await dial()).ok) this.#attempts.reward(kind);
@@ -58,37 +60,37 @@ function kindOf({ failures }: Target): string {
 }
 
 /** How long this node tries to open an on-demand connection after the last message for the member. */
-const calledMs = 10_000;
+const onDemandDialTimeoutMs = 10_000;
 
 /**
  * On-demand targets: members that this node does not stay connected to, but dials briefly because it has a message for
  * them.
  */
-class Called {
-  readonly #called = new Map<MemberId, { readonly target: Target; readonly untilMs: number }>();
+class OnDemandTargets {
+  readonly #targets = new Map<MemberId, { readonly target: Target; readonly untilMs: number }>();
 
   add(member: MemberId, addresses: readonly string[]): void {
-    const target = this.of(member) ?? newTarget(member, addresses, 0);
-    move(target, addresses);
-    this.#called.set(member, { target, untilMs: performance.now() + calledMs });
+    const target = this.get(member) ?? newTarget(member, addresses, 0);
+    updateAddresses(target, addresses);
+    this.#targets.set(member, { target, untilMs: performance.now() + onDemandDialTimeoutMs });
   }
 
   /** Removes a member that has connected. After a disconnect, it is dialled again only for a new message. */
   end(member: MemberId): void {
-    this.#called.delete(member);
+    this.#targets.delete(member);
   }
 
-  of(member: MemberId): Target | undefined {
-    return this.#called.get(member)?.target;
+  get(member: MemberId): Target | undefined {
+    return this.#targets.get(member)?.target;
   }
 
   /** Returns the on-demand dials that have not expired, or are in progress. Drops the others. */
   targets(): readonly Target[] {
     const nowMs = performance.now();
-    for (const [member, { target, untilMs }] of this.#called) {
-      if (untilMs <= nowMs && !isUnderway(target)) this.#called.delete(member);
+    for (const [member, { target, untilMs }] of this.#targets) {
+      if (untilMs <= nowMs && !isDialling(target)) this.#targets.delete(member);
     }
-    return [...this.#called.values()].map(({ target }) => target);
+    return [...this.#targets.values()].map(({ target }) => target);
   }
 }
 
@@ -98,10 +100,10 @@ const firstPauseMs = 250;
  * While no member is connected, the pause between dials to one member is at most this time multiplied by the number of
  * members to dial. Such a node can afford to retry sooner, because it has little else to do.
  */
-const alonePauseMs = 4000;
+const isolatedPauseMs = 4000;
 
 /** Faults that do not clear quickly, and therefore get the longest pause at once. */
-const lasting: ReadonlySet<DialFault> = new Set([
+const persistentFaults: ReadonlySet<DialFault> = new Set([
   'wrong-key',
   'other-network',
   'other-version',
@@ -110,19 +112,23 @@ const lasting: ReadonlySet<DialFault> = new Set([
 
 /**
  * Returns the pause before the next dial, without jitter, after `failures` consecutive failures. If no member is
- * connected, `cutOffFrom` is the number of members that this node should stay connected to. Otherwise it is 0.
+ * connected, `missingPeers` is the number of members that this node should stay connected to. Otherwise it is 0.
  */
-function pauseAfterMs(fault: DialFault, failures: number, cutOffFrom: number): number {
-  if (lasting.has(fault)) return redialMs;
+function backoffMs(fault: DialFault, failures: number, missingPeers: number): number {
+  if (persistentFaults.has(fault)) return redialMs;
   const doubledMs = firstPauseMs * 2 ** Math.min(failures - 1, 16);
-  return Math.min(doubledMs, redialMs, cutOffFrom === 0 ? redialMs : alonePauseMs * cutOffFrom);
+  return Math.min(
+    doubledMs,
+    redialMs,
+    missingPeers === 0 ? redialMs : isolatedPauseMs * missingPeers,
+  );
 }
 
 /** This node waits this long before it redials a lost connection. */
-const againPauseMs = 200;
+const reconnectDelayMs = 200;
 /** Of two members, the one with the higher id waits this much longer, so that they rarely both dial. */
-const secondPauseMs = 1500;
-/** The limit on concurrent dials. A slow node divides it by its `stretch`, so that each handshake ends sooner. */
+const tieBreakDelayMs = 1500;
+/** The limit on concurrent dials. A slow node divides it by its `timeoutFactor`, so that each handshake ends sooner. */
 const maxDials = 8;
 /** The limit never falls below this, so that one peer that hangs cannot hold up all dials. */
 const minDials = 2;
@@ -136,9 +142,9 @@ export class Redialer {
   #members = new Map<MemberId, Target>();
   #contacts: readonly Target[] = [];
   /** Members that this node dials only because it has a message for them. */
-  readonly #called = new Called();
+  readonly #onDemand = new OnDemandTargets();
   #departed: ReadonlySet<MemberId> = new Set();
-  readonly #unmet = new Unmet();
+  readonly #dialLimiter = new UnverifiedDialLimiter();
   #timer: NodeJS.Timeout | undefined;
   #running = false;
 
@@ -148,7 +154,7 @@ export class Redialer {
 
   start(): void {
     this.#running = true;
-    this.#plan();
+    this.#scheduleDials();
   }
 
   stop(): void {
@@ -163,8 +169,8 @@ export class Redialer {
   addBootstrap(address: string, member: MemberId | undefined, isFallback = false): void {
     if (this.#bootstrap.has(address)) return;
     const target = newTarget(member, [address], 0, isFallback);
-    this.#bootstrap.set(address, { ...target, isReal: true });
-    this.#plan();
+    this.#bootstrap.set(address, { ...target, isKnownToExist: true });
+    this.#scheduleDials();
   }
 
   /**
@@ -180,11 +186,11 @@ export class Redialer {
     for (const [member, addresses] of members) {
       if (member === this.#options.self || addresses.length === 0) continue;
       const known = this.#members.get(member);
-      if (known !== undefined) move(known, addresses);
-      next.set(member, known ?? newTarget(member, addresses, this.#turnMs(member)));
+      if (known !== undefined) updateAddresses(known, addresses);
+      next.set(member, known ?? newTarget(member, addresses, this.#dialDelayMs(member)));
     }
     this.#members = next;
-    this.#plan();
+    this.#scheduleDials();
   }
 
   /**
@@ -198,94 +204,97 @@ export class Redialer {
       const isSame = known !== undefined && (member === undefined || member === known.member);
       return isSame ? known : newTarget(member, [address], 0);
     });
-    this.#plan();
+    this.#scheduleDials();
   }
 
   /** Dials the useful contacts now, whatever their backoff. Resolves when each attempt has ended. */
-  async attemptContacts(): Promise<readonly Dialled[]> {
+  async attemptContacts(): Promise<readonly DialResult[]> {
     const dialled = await Promise.all(this.#usefulContacts().map((target) => this.#dial(target)));
-    this.#plan();
+    this.#scheduleDials();
     return dialled;
   }
 
   /** Records that the member is connected, whichever side dialled. */
   connected(member: MemberId): void {
     for (const target of this.#targetsOf(member)) {
-      target.isReal = true;
-      settle(target);
+      target.isKnownToExist = true;
+      resetBackoff(target);
     }
-    this.#called.end(member);
+    this.#onDemand.end(member);
   }
 
   /** Records that the member has disconnected, and schedules a new dial. */
   disconnected(member: MemberId): void {
-    const pauseMs = againPauseMs * (1 + this.#options.random()) + this.#turnMs(member);
+    const pauseMs = reconnectDelayMs * (1 + this.#options.random()) + this.#dialDelayMs(member);
     for (const target of this.#targetsOf(member)) target.dueMs = performance.now() + pauseMs;
-    this.#plan();
+    this.#scheduleDials();
   }
 
   /** Records that the peer was reached, but rejected this node as a non-member. */
   refused(member: MemberId, message: string): void {
     const refusal: Refusal<DialFault> = { code: 'not-admitted', message };
-    for (const target of this.#targetsOf(member)) this.#failed(target, refusal);
-    this.#plan();
+    for (const target of this.#targetsOf(member)) this.#recordFailure(target, refusal);
+    this.#scheduleDials();
   }
 
   /** Dials a member at once because there is a message for it, unless it is in backoff after a failure. */
-  hurry(member: MemberId): void {
+  dialNow(member: MemberId): void {
     for (const target of this.#targetsOf(member)) {
       if (target.failures === 0) target.dueMs = 0;
     }
-    this.#plan();
+    this.#scheduleDials();
   }
 
   /** Dials a member because there is a message for it, even if it is not one to stay connected to. */
-  call(member: MemberId, addresses: readonly string[]): void {
-    if (this.#members.has(member)) return this.hurry(member);
-    this.#called.add(member, addresses);
-    this.#plan();
+  dialOnDemand(member: MemberId, addresses: readonly string[]): void {
+    if (this.#members.has(member)) return this.dialNow(member);
+    this.#onDemand.add(member, addresses);
+    this.#scheduleDials();
   }
 
   /** True if the member is one of those that this node stays connected to. */
-  keeps(member: MemberId): boolean {
+  isPermanentPeer(member: MemberId): boolean {
     return this.#members.has(member);
   }
 
   /** True if this node is trying to connect to the member, and no dial has failed since their last connection. */
   isConnecting(member: MemberId): boolean {
-    const target = this.#members.get(member) ?? this.#called.of(member);
+    const target = this.#members.get(member) ?? this.#onDemand.get(member);
     return this.#running && target?.failures === 0;
   }
 
   /** Dials this address once, now, in the same way as a bootstrap address. */
-  attempt(address: string): Promise<Dialled> {
+  attempt(address: string): Promise<DialResult> {
     const target = this.#bootstrap.get(address) ?? newTarget(undefined, [address], 0);
     return this.#dial(target);
   }
 
   states(): readonly DialState[] {
     // A contact may be outdated, so it is listed only if an agent there rejects a node that reaches no member.
-    const rejecting = this.#contacts.filter(
-      ({ refusal }) => refusal !== undefined && lasting.has(refusal.code) && !this.#hasPeer(),
+    const rejectingContacts = this.#contacts.filter(
+      ({ refusal }) =>
+        refusal !== undefined && persistentFaults.has(refusal.code) && !this.#hasPeer(),
     );
-    return [...this.#places(), ...rejecting, ...this.#members.values()].map((target) => ({
-      member: target.member,
-      addresses: target.addresses,
-      connected: this.#isConnected(target),
-      failures: target.failures,
-      refusal: target.refusal,
-    }));
+    return [...this.#bootstrapTargets(), ...rejectingContacts, ...this.#members.values()].map(
+      (target) => ({
+        member: target.member,
+        addresses: target.addresses,
+        connected: this.#isConnected(target),
+        failures: target.failures,
+        refusal: target.refusal,
+      }),
+    );
   }
 
   #targets(): readonly Target[] {
-    const known = this.#places().filter(
+    const known = this.#bootstrapTargets().filter(
       ({ member }) => member === undefined || !this.#members.has(member),
     );
     return [
       ...this.#usefulContacts(),
       ...known,
       ...this.#members.values(),
-      ...this.#called.targets(),
+      ...this.#onDemand.targets(),
     ];
   }
 
@@ -294,19 +303,19 @@ export class Redialer {
    * or all nodes of a large cluster would keep dialling the few members that a token names.
    */
   #usefulContacts(): readonly Target[] {
-    const open = this.#contacts.filter(
+    const unconnected = this.#contacts.filter(
       (target) => !this.#isConnected(target) && !this.#departed.has(target.member ?? ''),
     );
-    if (open.length === 0 || !this.#hasPeer()) return open;
-    const hasAll = [...this.#members.values()].every((target) => this.#isConnected(target));
-    return hasAll ? [] : open.filter(({ isReal }) => !isReal);
+    if (unconnected.length === 0 || !this.#hasPeer()) return unconnected;
+    const allConnected = [...this.#members.values()].every((target) => this.#isConnected(target));
+    return allConnected ? [] : unconnected.filter(({ isKnownToExist }) => !isKnownToExist);
   }
 
   /**
    * Returns the configured addresses to dial and, while no member is connected, the addresses from a token. Omits those
    * of departed members.
    */
-  #places(): readonly Target[] {
+  #bootstrapTargets(): readonly Target[] {
     const hasPeer = this.#hasPeer();
     return [...this.#bootstrap.values()].filter(
       ({ member, isFallback }) =>
@@ -319,11 +328,11 @@ export class Redialer {
   }
 
   #targetsOf(member: MemberId): readonly Target[] {
-    const of = [this.#members.get(member) ?? this.#called.of(member)];
+    const direct = [this.#members.get(member) ?? this.#onDemand.get(member)];
     const named = [...this.#bootstrap.values(), ...this.#contacts].filter(
       (target) => target.member === member,
     );
-    return [...named, ...of.filter((target) => target !== undefined)];
+    return [...named, ...direct.filter((target) => target !== undefined)];
   }
 
   #isConnected(target: Target): boolean {
@@ -333,82 +342,91 @@ export class Redialer {
   /**
    * Returns this node's delay before it dials. The member with the lower id dials first, so the other rarely has to.
    */
-  #turnMs(member: MemberId): number {
-    return this.#options.self < member ? 0 : secondPauseMs * stretch();
+  #dialDelayMs(member: MemberId): number {
+    return this.#options.self < member ? 0 : tieBreakDelayMs * timeoutFactor();
   }
 
   /** Starts the dials that are due, and sets the timer for the next one. */
-  #plan(): void {
+  #scheduleDials(): void {
     clearTimeout(this.#timer);
     if (!this.#running) return;
     const targets = this.#targets();
-    const limit = Math.max(minDials, Math.floor(maxDials / stretch()));
-    let freeSlots = limit - targets.filter(isUnderway).length;
-    const open = targets.filter((target) => !isUnderway(target) && !this.#isConnected(target));
+    const limit = Math.max(minDials, Math.floor(maxDials / timeoutFactor()));
+    let freeSlots = limit - targets.filter(isDialling).length;
+    const unconnected = targets.filter(
+      (target) => !isDialling(target) && !this.#isConnected(target),
+    );
     const nowMs = performance.now();
-    const later: number[] = [];
+    const dueTimesMs: number[] = [];
     // Dial the targets that have been due longest first, so that none is starved.
-    for (const target of open.sort((one, other) => one.dueMs - other.dueMs)) {
+    for (const target of unconnected.sort((one, other) => one.dueMs - other.dueMs)) {
       if (isSelf(target)) continue;
-      if (target.dueMs > nowMs) later.push(target.dueMs);
+      if (target.dueMs > nowMs) dueTimesMs.push(target.dueMs);
       else if (freeSlots > 0) {
-        const waitMs = this.#begin(target);
-        if (waitMs > 0) later.push(nowMs + waitMs);
+        const waitMs = this.#startDial(target);
+        if (waitMs > 0) dueTimesMs.push(nowMs + waitMs);
         else freeSlots -= 1;
       }
     }
-    if (later.length === 0) return;
-    this.#timer = setTimeout(() => this.#plan(), Math.max(1, Math.min(...later) - nowMs));
+    if (dueTimesMs.length === 0) return;
+    this.#timer = setTimeout(
+      () => this.#scheduleDials(),
+      Math.max(1, Math.min(...dueTimesMs) - nowMs),
+    );
   }
 
   /**
    * Starts a dial and returns 0, or returns how many milliseconds the target must wait. Only on-demand targets wait for
    * a free connection slot.
    */
-  #begin(target: Target): number {
-    const waitMs = this.#unmet.waitMs(target);
+  #startDial(target: Target): number {
+    const waitMs = this.#dialLimiter.waitMs(target);
     if (waitMs > 0) return waitMs;
-    const isOnDemand = this.#called.of(target.member ?? '') === target;
+    const isOnDemand = this.#onDemand.get(target.member ?? '') === target;
     if (isOnDemand && !this.#options.freeSlot()) return slotRetryDelayMs;
-    detach(this.#unmet.attempt(target, () => this.#dial(target)).finally(() => this.#plan()));
+    detach(
+      this.#dialLimiter
+        .attempt(target, () => this.#dial(target))
+        .finally(() => this.#scheduleDials()),
+    );
     return 0;
   }
 
-  #dial(target: Target): Promise<Dialled> {
+  #dial(target: Target): Promise<DialResult> {
     const { addresses } = target;
-    target.underway ??= this.#options.dial(addresses).then((dialled) => {
-      target.underway = undefined;
+    target.activeDial ??= this.#options.dial(addresses).then((dialled) => {
+      target.activeDial = undefined;
       // A dial can take seconds to fail. Meanwhile, the member may have announced other addresses, or connected.
       const isOutdated = target.addresses !== addresses || this.#isConnected(target);
       if (dialled.ok) {
         target.member = dialled.value;
-        target.isReal = true;
-        settle(target);
+        target.isKnownToExist = true;
+        resetBackoff(target);
       } else if (!isOutdated) {
-        this.#failed(target, dialled.error);
+        this.#recordFailure(target, dialled.error);
       }
       return dialled;
     });
-    return target.underway;
+    return target.activeDial;
   }
 
-  #failed(target: Target, refusal: Refusal<DialFault>): void {
-    const isNews = target.refusal?.code !== refusal.code;
+  #recordFailure(target: Target, refusal: Refusal<DialFault>): void {
+    const isNewFault = target.refusal?.code !== refusal.code;
     target.failures += 1;
     target.refusal = refusal;
     // Addresses that time out use up the whole attempt, so the next attempt starts with later ones.
-    if (refusal.code === 'no-answer') target.addresses = rotated(target.addresses);
-    const cutOffFrom = this.#hasPeer() ? 0 : this.#members.size;
-    const pauseMs = pauseAfterMs(refusal.code, target.failures, cutOffFrom);
+    if (refusal.code === 'no-answer') target.addresses = rotateAddresses(target.addresses);
+    const missingPeers = this.#hasPeer() ? 0 : this.#members.size;
+    const pauseMs = backoffMs(refusal.code, target.failures, missingPeers);
     target.dueMs = performance.now() + pauseMs * (0.5 + this.#options.random() / 2);
-    if (isNews && this.#running) this.#options.onFault(target.addresses.join(', '), refusal);
+    if (isNewFault && this.#running) this.#options.onFault(target.addresses.join(', '), refusal);
   }
 }
 
 /** The dependencies of the redialer. */
 export interface RedialOptions {
   readonly self: MemberId;
-  readonly dial: (addresses: readonly string[]) => Promise<Dialled>;
+  readonly dial: (addresses: readonly string[]) => Promise<DialResult>;
   readonly isConnected: (member: MemberId) => boolean;
   /** True if one more on-demand connection may open. May close an idle one to make room. */
   readonly freeSlot: () => boolean;

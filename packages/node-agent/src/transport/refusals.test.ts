@@ -9,7 +9,7 @@ import { answerJoin } from './joinExchange.ts';
 import { createNode, defaultLimits } from './node.ts';
 import { directProtocol, gossipTopic, joinProtocol } from './protocols.ts';
 import {
-  anywhere,
+  anyLoopbackPort,
   bytes,
   closeAll,
   closeLater,
@@ -21,7 +21,7 @@ import {
   peer,
   psk,
   resend,
-  started,
+  startPeer,
   until,
   wrongPsk,
 } from './testPeers.ts';
@@ -35,9 +35,9 @@ describe('connection failures:', () => {
   };
 
   it('both sides report a wrong pre-shared key', async () => {
-    const a = await started(1);
+    const a = await startPeer(1);
     for (let n = 2; n < 8; n += 1) {
-      const b = await started(n, { psk: wrongPsk });
+      const b = await startPeer(n, { psk: wrongPsk });
       const refusal = await dialled(b, a.transport.addresses());
       expect(refusal.code).toBe('wrong-key');
       expect(refusal.message).toMatch(/^wrong key/);
@@ -51,8 +51,8 @@ describe('connection failures:', () => {
 
   it('a node of another cluster with the same pre-shared key is refused, with its cluster id', async () => {
     const other = bytes('another genesis');
-    const a = await started(1);
-    const b = await started(2, { genesis: other, network: networkOf(other) });
+    const a = await startPeer(1);
+    const b = await startPeer(2, { genesis: other, network: networkOf(other) });
     const refusal = await dialled(b, a.transport.addresses());
     expect(refusal.code).toBe('other-network');
     expect(refusal.message).toContain(network.slice(0, 23));
@@ -60,20 +60,20 @@ describe('connection failures:', () => {
   });
 
   it('a member without a common protocol version is reported, with advice to upgrade', async () => {
-    const newer = await rawNode(7, anywhere, 1000);
+    const newer = await rawNode(7, anyLoopbackPort, 1000);
     await newer.handle(joinProtocol, (stream) => {
       void answerJoin(stream, () => ({ kind: 'refused', code: 'member', message: 'you are one' }));
     });
-    const refusal = await dialled(await started(1), newer.getMultiaddrs().map(String));
+    const refusal = await dialled(await startPeer(1), newer.getMultiaddrs().map(String));
     expect(refusal.code).toBe('other-version');
     expect(refusal.message).toContain('Upgrade the older of the two');
   });
 
   it('a wrong identity, a dial to itself, a closed port and a bad address each have their own code', async () => {
-    const a = await started(1);
+    const a = await startPeer(1);
     const [address = ''] = a.transport.addresses();
     const place = address.replace(/\/p2p.*/, '');
-    const b = await started(2);
+    const b = await startPeer(2);
     expect((await dialled(b, [`${place}/p2p/${keyOf(9).member}`])).code).toBe('wrong-identity');
     expect((await dialled(a, [place])).code).toBe('self');
     expect((await dialled(b, ['/ip4/127.0.0.1/tcp/1'])).code).toBe('refused');
@@ -90,7 +90,7 @@ describe('connection failures:', () => {
     closeLater(() => new Promise((resolve) => server.close(resolve)));
     const address = server.address();
     const port = typeof address === 'object' ? address?.port : undefined;
-    const b = await started(2);
+    const b = await startPeer(2);
     expect((await dialled(b, [`/ip4/127.0.0.1/tcp/${port}`])).code).toBe('not-hedgerow');
   });
 
@@ -99,7 +99,7 @@ describe('connection failures:', () => {
     await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
     closeLater(() => new Promise((resolve) => server.close(resolve)));
     const { port } = server.address() as { port: number };
-    const { code, message } = await dialled(await started(2), [`/ip4/127.0.0.1/tcp/${port}`]);
+    const { code, message } = await dialled(await startPeer(2), [`/ip4/127.0.0.1/tcp/${port}`]);
     expect(code).toBe('no-answer');
     expect(message).toMatch(
       /accepted the connection, but .* round trip may exceed the supported 2 s/,
@@ -108,7 +108,7 @@ describe('connection failures:', () => {
   });
 
   it('the transport refuses to start on a port in use, or on a foreign or malformed address', async () => {
-    const a = await started(1);
+    const a = await startPeer(1);
     const listen = a.transport.addresses().map((address) => address.replace(/\/p2p.*/, ''));
     const refused = await (await peer(2, { listen })).transport.start();
     expect(refused).toMatchObject({ ok: false, error: { code: 'address-in-use' } });
@@ -122,7 +122,7 @@ describe('connection failures:', () => {
   });
 
   it('a peer that breaks the protocol is temporarily banned, and other peers are unaffected', async () => {
-    const a = await started(1);
+    const a = await startPeer(1);
     const frames = [
       Uint8Array.of(3, 0xff, 0xff, 0xff),
       Uint8Array.of(0xff, 0xff, 0xff, 0xff, 0x7f),
@@ -142,7 +142,7 @@ describe('connection failures:', () => {
     }
     expect(a.messages).toEqual([]);
     expect(a.log.filter((line) => line.includes('violated the protocol')).length).toBe(4);
-    const b = await started(2);
+    const b = await startPeer(2);
     await connect(a, b);
     b.transport.send(a.member, resend(2));
     await until(() => a.messages.length === 1);
@@ -150,7 +150,7 @@ describe('connection failures:', () => {
 });
 
 it('gossip that cannot be decoded is rejected as a protocol violation', async () => {
-  const a = await started(1);
+  const a = await startPeer(1);
   const node = await rawNode(9);
   const topic = gossipTopic;
   node.services.gossip.subscribe(topic);

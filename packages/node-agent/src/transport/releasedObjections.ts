@@ -8,7 +8,7 @@ import type { Message } from '@hedgerow/core/cluster';
  * Releases 0.1.2 to 0.2.0 recognize the cause of a refused `forget` by these first words of its text. Do not change
  * them. `OWNER` stands for the member to forget.
  */
-const openings: ReadonlyMap<string, string> = new Map([
+const prefixByCause: ReadonlyMap<string, string> = new Map([
   ['still-running', 'OWNER is still running'],
   ['connected', 'OWNER is connected right now'],
   ['not-operator', 'only an operator or an authority may forget a member'],
@@ -28,9 +28,9 @@ const olderPatterns: ReadonlyMap<string, RegExp> = new Map([
 export function withCause(message: Message): Message {
   if (message.type !== 'errandDone' || message.result.outcome !== 'refused') return message;
   const { owner, result } = message;
-  for (const [cause, opening] of openings) {
-    const hasOpening = result.message.startsWith(opening.replace('OWNER', owner));
-    if (hasOpening || olderPatterns.get(cause)?.test(result.message))
+  for (const [cause, prefix] of prefixByCause) {
+    const hasPrefix = result.message.startsWith(prefix.replace('OWNER', owner));
+    if (hasPrefix || olderPatterns.get(cause)?.test(result.message))
       return { ...message, result: { ...result, cause } };
   }
   return message;
@@ -43,7 +43,7 @@ export function withCause(message: Message): Message {
 export function withoutCause(message: Message): Message {
   if (message.type !== 'errandDone' || message.result.outcome !== 'refused') return message;
   const { cause = '', message: text } = message.result;
-  const opening = openings.get(cause)?.replace('OWNER', message.owner) ?? '';
-  const recognizable = text.startsWith(opening) ? text : `${opening}: ${text}`;
-  return { ...message, result: { outcome: 'refused', message: recognizable } };
+  const prefix = prefixByCause.get(cause)?.replace('OWNER', message.owner) ?? '';
+  const prefixedText = text.startsWith(prefix) ? text : `${prefix}: ${text}`;
+  return { ...message, result: { outcome: 'refused', message: prefixedText } };
 }

@@ -8,7 +8,7 @@ import type { Libp2p } from 'libp2p';
 import { createKey } from '../identity/keys/index.ts';
 import { parseAgentAddress } from './agentAddress.ts';
 import { explainDial, explainListen } from './failures.ts';
-import { allowedMs } from './protocols.ts';
+import { roundTripsTimeoutMs } from './protocols.ts';
 import type { PollKeys, PollService } from './types.ts';
 
 const protocol = '/hedgerow/replicas/1';
@@ -19,7 +19,7 @@ const tagBytes = 32;
 export async function handlePolls(node: Libp2p, { keys, answer }: PollService): Promise<void> {
   await node.handle(protocol, async (stream, connection) => {
     try {
-      const frames = authenticated(node, connection, stream, keys);
+      const frames = authenticatedFrames(node, connection, stream, keys);
       await frames.write(answer(await frames.read()));
       await stream.close();
     } catch (error) {
@@ -57,7 +57,7 @@ export async function pollReplica(
     await node.start();
     const connection = await node.dial(parseAgentAddress(address), { signal });
     const stream = await connection.newStream(protocol, { signal });
-    const frames = authenticated(node, connection, stream, keys);
+    const frames = authenticatedFrames(node, connection, stream, keys);
     await frames.write(question);
     return ok(await frames.read());
   } catch (error) {
@@ -82,14 +82,14 @@ async function createPollNode({ psk }: PollKeys, listen: readonly string[]): Pro
   });
 }
 
-function authenticated(
+function authenticatedFrames(
   { peerId }: Libp2p,
   { remotePeer }: Connection,
   stream: Stream,
   keys: PollKeys,
 ): { read(): Promise<unknown>; write(value: unknown): Promise<void> } {
   const frames = lpStream(stream, { maxDataLength });
-  const signal = AbortSignal.timeout(allowedMs(3));
+  const signal = AbortSignal.timeout(roundTripsTimeoutMs(3));
   const tagOf = (route: string, body: Uint8Array): Buffer =>
     createHmac('sha256', keys.mac).update(`${route}\n`).update(body).digest();
   return {

@@ -10,19 +10,19 @@ import { peerIdFromString } from '@libp2p/peer-id';
 import type { Libp2p } from 'libp2p';
 import { reportBug } from '../support/bugs.ts';
 import type { DirectVersion, DirectVersions } from './directVersions.ts';
-import { explainDial, otherVersion } from './failures.ts';
+import { explainDial, otherVersionText } from './failures.ts';
 import { PeerThrottle } from './fairPace.ts';
 import { createFramer, type Framer } from './framer.ts';
 import { type MembershipCheck, nonMemberTimeoutMs } from './gate.ts';
 import { readMessages } from './inbox.ts';
 import { sendJoinRequest } from './joinExchange.ts';
 import { createOutbox, type Outbox } from './outbox.ts';
-import { allowedMs, directProtocol, joinProtocol, maxRoundTripMs } from './protocols.ts';
-import type { Squeezer } from './squeeze.ts';
-import { afterStretched, withinStretched } from './stretch.ts';
+import { directProtocol, joinProtocol, maxRoundTripMs, roundTripsTimeoutMs } from './protocols.ts';
+import type { Compressor } from './squeeze.ts';
+import { setAdaptiveTimeout, withAdaptiveTimeout } from './stretch.ts';
 import type { Traffic } from './traffic.ts';
 import type { DialFault, Log } from './types.ts';
-import { wentUnanswered } from './watchedMuxer.ts';
+import { hadPingTimeout } from './watchedMuxer.ts';
 
 /**
  * The messages that go ahead in the send queue, because a peer considers this node unreachable if they are late. None
@@ -35,13 +35,13 @@ const urgentTypes: ReadonlySet<Message['type']> = new Set([
 ]);
 
 /** The messages about clones. They go out on every connection of a member, because each may lead to another agent. */
-const cloneTypes: ReadonlySet<Message['type']> = new Set(['heartbeatReply', 'disowned']);
+const cloneMessageTypes: ReadonlySet<Message['type']> = new Set(['heartbeatReply', 'disowned']);
 
-const openTimeoutMs = allowedMs(4);
+const openTimeoutMs = roundTripsTimeoutMs(4);
 /** The pause before a lost stream is reopened on a live connection. It grows with each failure. */
 const reopenPauseMs = 500;
 const maxReopens = 4;
-const partingMs = 1000;
+const rejectionGraceMs = 1000;
 /** How long queued messages may delay a stop. */
 const flushTimeoutMs = 500;
 /** The limit on a peer's streams in each direction. It is two, so that a new stream can replace an old one. */
@@ -51,7 +51,7 @@ const maxStreams = 2;
  * The messages accepted from a guest: a non-member that stays connected to exchange a checkpoint. Its other messages
  * are dropped without penalty, because it believes that both sides are members.
  */
-const fromGuests: ReadonlySet<Message['type']> = new Set([
+const guestMessageTypes: ReadonlySet<Message['type']> = new Set([
   'hello',
   'checkpoint',
   'checkpointRequest',
@@ -60,14 +60,14 @@ const fromGuests: ReadonlySet<Message['type']> = new Set([
 
 /** The callbacks through which sessions report. */
 interface SessionHandlers {
-  readonly opened: (peer: MemberId) => void;
-  readonly closed: (peer: MemberId, isSilent: boolean) => void;
-  readonly received: (from: MemberId, message: Message) => void;
-  readonly offended: (peer: MemberId, fault: string) => void;
+  readonly onOpened: (peer: MemberId) => void;
+  readonly onClosed: (peer: MemberId, isSilent: boolean) => void;
+  readonly onMessage: (from: MemberId, message: Message) => void;
+  readonly onViolation: (peer: MemberId, fault: string) => void;
   /** The reason to give a non-member for rejecting it. */
-  readonly whyNot: (peer: MemberId) => string;
+  readonly rejectionReason: (peer: MemberId) => string;
   /** Called when a peer rejects this node as a non-member, with the peer's reason. The connection is closed. */
-  readonly turnedAway: (by: MemberId, why: string) => void;
+  readonly onRejected: (by: MemberId, why: string) => void;
 }
 
 /** The dependencies of `Sessions`. */
@@ -79,11 +79,11 @@ interface SessionOptions {
   readonly log: Log;
   readonly membership: MembershipCheck;
   readonly traffic: Traffic;
-  readonly squeezer: Squeezer;
+  readonly compressor: Compressor;
 }
 
 /** The reasons for dropping an outgoing message. */
-export const whyDropped = {
+export const dropReasons = {
   absent: 'it is not connected',
   slow: 'it reads too slowly',
   // Drop an oversized message instead of throwing. Other members' data in registers and the replicated set can make a
@@ -92,13 +92,13 @@ export const whyDropped = {
   unspoken: 'its version of the protocol has no such message',
 } as const;
 
-type Established = Result<Stream, Refusal<DialFault>>;
+type OpenResult = Result<Stream, Refusal<DialFault>>;
 
 interface Session {
-  readonly established: Promise<Established>;
+  readonly established: Promise<OpenResult>;
   outbox: Outbox | undefined;
   /** The protocol version of this node's outgoing stream, once that is open. */
-  spoken?: DirectVersion;
+  codec?: DirectVersion;
   stream?: Stream;
   roundTripMs?: number;
 }
@@ -106,7 +106,7 @@ interface Session {
 /** An outgoing stream on a connection that the session does not use. */
 interface SideStream {
   readonly outbox: Outbox;
-  readonly spoken: DirectVersion;
+  readonly codec: DirectVersion;
 }
 
 /** Keeps one session per connected peer, and sends and receives the reducer's messages over it. */
@@ -116,7 +116,7 @@ export class Sessions {
   readonly #sessions = new Map<MemberId, Session>();
   /** The supported versions by protocol name. They are offered in this order, newest first. */
   readonly #versions: ReadonlyMap<string, DirectVersion>;
-  readonly #frameOf: Framer;
+  readonly #encodeFrame: Framer;
   readonly #sideStreams = new WeakMap<Connection, Promise<SideStream | undefined>>();
   readonly #throttle = new PeerThrottle();
   #stopped = false;
@@ -124,7 +124,7 @@ export class Sessions {
   constructor(options: SessionOptions, handlers: SessionHandlers) {
     this.#options = options;
     this.#handlers = handlers;
-    this.#frameOf = createFramer(options.squeezer);
+    this.#encodeFrame = createFramer(options.compressor);
     const { network, versions } = options;
     this.#versions = new Map(versions.map((each) => [directProtocol(network, each.version), each]));
   }
@@ -137,7 +137,7 @@ export class Sessions {
     );
     this.#options.node.addEventListener('peer:connect', ({ detail }) => void this.#open(detail, 0));
     this.#options.node.addEventListener('connection:open', ({ detail }) =>
-      this.#part(detail, nonMemberTimeoutMs),
+      this.#closeUnlessMember(detail, nonMemberTimeoutMs),
     );
   }
 
@@ -148,12 +148,12 @@ export class Sessions {
     await Promise.all([...this.#sessions.values()].map(({ outbox }) => outbox?.close(signal)));
   }
 
-  push(to: MemberId, message: Message): 'queued' | keyof typeof whyDropped {
-    const { outbox, spoken } = this.#sessions.get(to) ?? {};
-    if (outbox === undefined || spoken === undefined) return 'absent';
-    if (cloneTypes.has(message.type)) this.#pushAside(to, message);
+  push(to: MemberId, message: Message): 'queued' | keyof typeof dropReasons {
+    const { outbox, codec } = this.#sessions.get(to) ?? {};
+    if (outbox === undefined || codec === undefined) return 'absent';
+    if (cloneMessageTypes.has(message.type)) this.#pushOnSideStreams(to, message);
     try {
-      const frame = this.#frameOf(message, spoken);
+      const frame = this.#encodeFrame(message, codec);
       if (frame === undefined) return 'unspoken';
       if (!outbox.push(frame, urgentTypes.has(message.type))) return 'slow';
       this.#options.traffic.sent(frame.length, to);
@@ -165,39 +165,39 @@ export class Sessions {
   }
 
   /** Sends a message on the member's connections that its session does not use. */
-  #pushAside(to: MemberId, message: Message): void {
+  #pushOnSideStreams(to: MemberId, message: Message): void {
     const used = this.#sessions.get(to)?.stream;
     for (const connection of this.#options.node.getConnections(peerIdFromString(to))) {
       if (connection.streams.some((stream) => stream === used)) continue;
-      const opened = this.#sideStreams.get(connection) ?? this.#openAside(connection);
+      const opened = this.#sideStreams.get(connection) ?? this.#openSideStream(connection);
       this.#sideStreams.set(connection, opened);
       opened
-        .then((side) => {
-          const frame = side && this.#frameOf(message, side.spoken);
-          if (frame !== undefined) side?.outbox.push(frame);
+        .then((sideStream) => {
+          const frame = sideStream && this.#encodeFrame(message, sideStream.codec);
+          if (frame !== undefined) sideStream?.outbox.push(frame);
         })
         .catch(reportBug);
     }
   }
 
-  async #openAside(connection: Connection): Promise<SideStream | undefined> {
-    const forget = (): undefined => void this.#sideStreams.delete(connection);
+  async #openSideStream(connection: Connection): Promise<SideStream | undefined> {
+    const dropStream = (): undefined => void this.#sideStreams.delete(connection);
     const stream = await this.#newStream(connection).catch(() => undefined);
-    if (stream?.status !== 'open') return forget();
-    stream.addEventListener('close', forget);
+    if (stream?.status !== 'open') return dropStream();
+    stream.addEventListener('close', dropStream);
     const outbox = createOutbox(stream, this.#options.maxQueuedBytes);
-    return { outbox, spoken: this.#spokenOn(stream) };
+    return { outbox, codec: this.#codecOf(stream) };
   }
 
   #newStream(connection: Connection): Promise<Stream> {
-    return withinStretched(openTimeoutMs, (signal) =>
+    return withAdaptiveTimeout(openTimeoutMs, (signal) =>
       connection.newStream([...this.#versions.keys()], { signal, maxOutboundStreams: maxStreams }),
     );
   }
 
   #receive(from: MemberId, message: Message, bytes: number): void {
     this.#options.traffic.received(bytes, from);
-    this.#handlers.received(from, message);
+    this.#handlers.onMessage(from, message);
   }
 
   isOpen(peer: MemberId): boolean {
@@ -206,7 +206,7 @@ export class Sessions {
 
   /** The version of the direct protocol in use with a peer; undefined without a session. */
   versionOf(peer: MemberId): number | undefined {
-    return this.#sessions.get(peer)?.spoken?.version;
+    return this.#sessions.get(peer)?.codec?.version;
   }
 
   /** Estimates the round-trip time from how long the session took to open. Returns 0 without a session. */
@@ -214,14 +214,14 @@ export class Sessions {
     return this.#sessions.get(peer)?.roundTripMs ?? 0;
   }
 
-  #spokenOn({ protocol }: Stream): DirectVersion {
-    const spoken = this.#versions.get(protocol);
-    if (spoken === undefined) throw new Error(`a stream of ${protocol}, which was not offered`);
-    return spoken;
+  #codecOf({ protocol }: Stream): DirectVersion {
+    const codec = this.#versions.get(protocol);
+    if (codec === undefined) throw new Error(`a stream of ${protocol}, which was not offered`);
+    return codec;
   }
 
   /** Members with a session. */
-  open(): readonly MemberId[] {
+  openPeers(): readonly MemberId[] {
     const peers = [...this.#sessions.keys()];
     return peers.filter((peer) => this.isOpen(peer) && this.#options.membership.admits(peer));
   }
@@ -235,13 +235,16 @@ export class Sessions {
     const member = peer.toString();
     const known = this.#sessions.get(member);
     if (known !== undefined) return known;
-    const beganMs = performance.now();
+    const startedAtMs = performance.now();
     const session: Session = { outbox: undefined, established: this.#openStream(peer) };
     this.#sessions.set(member, session);
     session.established
       .then((opened) => {
         if (opened.ok && opened.value.status === 'open') {
-          session.roundTripMs = Math.min(maxRoundTripMs, Math.round(performance.now() - beganMs));
+          session.roundTripMs = Math.min(
+            maxRoundTripMs,
+            Math.round(performance.now() - startedAtMs),
+          );
           this.#begin(peer, session, opened.value);
           return;
         }
@@ -257,22 +260,22 @@ export class Sessions {
   #begin(peer: PeerId, session: Session, stream: Stream): void {
     const member = peer.toString();
     session.stream = stream;
-    session.spoken = this.#spokenOn(stream);
+    session.codec = this.#codecOf(stream);
     session.outbox = createOutbox(stream, this.#options.maxQueuedBytes);
     stream.addEventListener('close', () => {
       session.outbox = undefined;
       this.#sessions.delete(member);
-      this.#handlers.closed(member, wentUnanswered(stream));
+      this.#handlers.onClosed(member, hadPingTimeout(stream));
       this.#reopen(peer, 1);
     });
     session.outbox.refusal
       .then(async (why) => {
         if (why === undefined) return;
         await this.#options.node.hangUp(peer);
-        this.#handlers.turnedAway(member, why);
+        this.#handlers.onRejected(member, why);
       })
       .catch(reportBug);
-    this.#handlers.opened(member);
+    this.#handlers.onOpened(member);
   }
 
   /** Retries the stream after a pause, if the connection is still open. The redialer handles lost connections. */
@@ -284,14 +287,14 @@ export class Sessions {
     }, reopenPauseMs * attempt).unref();
   }
 
-  async #openStream(peer: PeerId): Promise<Established> {
+  async #openStream(peer: PeerId): Promise<OpenResult> {
     const connection = this.#options.node.getConnections(peer)[0];
     if (connection === undefined) return refuse('failed', 'the connection is gone');
     try {
       return ok(await this.#newStream(connection));
     } catch (error) {
-      const isOther = (error as Error).name === 'UnsupportedProtocolError';
-      if (isOther) return this.#diagnoseMismatch(connection);
+      const isUnsupported = (error as Error).name === 'UnsupportedProtocolError';
+      if (isUnsupported) return this.#diagnoseMismatch(connection);
       return { ok: false, error: explainDial(error, connection.remoteAddr.toString()) };
     }
   }
@@ -309,7 +312,7 @@ export class Sessions {
         await connection.close();
         return refuse('other-network', `${where}: ${reply.error.message}`);
       }
-      if (reply.ok) return refuse('other-version', otherVersion(where));
+      if (reply.ok) return refuse('other-version', otherVersionText(where));
     } catch (error) {
       this.#options.log('debug', `${where} is not a peer: ${(error as Error).message}`);
     }
@@ -326,28 +329,30 @@ export class Sessions {
     const deliver: Parameters<typeof readMessages>[3] = (message, bytes) => {
       const { membership } = this.#options;
       const isGuest = membership.isGuest(from);
-      if (isGuest && !fromGuests.has(message.type)) return undefined;
+      if (isGuest && !guestMessageTypes.has(message.type)) return undefined;
       if (!isGuest && message.type !== 'hello' && !membership.admits(from))
-        return this.#turnAway(connection);
+        return this.#rejectNonMember(connection);
       if (this.isOpen(from)) this.#receive(from, message, bytes);
       if (membership.admits(from) || membership.isGuest(from)) return undefined;
-      return membership.awaits(from).then((is) => (is ? undefined : this.#turnAway(connection)));
+      return membership
+        .waitForMember(from)
+        .then((isMember) => (isMember ? undefined : this.#rejectNonMember(connection)));
     };
-    const spoken = this.#spokenOn(stream);
-    const { squeezer } = this.#options;
-    readMessages(stream, ready, squeezer, deliver, spoken, this.#throttle.of(from))
+    const codec = this.#codecOf(stream);
+    const { compressor } = this.#options;
+    readMessages(stream, ready, compressor, deliver, codec, this.#throttle.budgetFor(from))
       .then((fault) => {
-        if (fault !== undefined) this.#handlers.offended(from, fault);
+        if (fault !== undefined) this.#handlers.onViolation(from, fault);
       })
       .catch(reportBug);
   }
 
   /** Rejects a non-member: returns the reason to send it, and closes the connection once it has had time to read that. */
-  #turnAway(connection: Connection): string {
+  #rejectNonMember(connection: Connection): string {
     const { remotePeer, remoteAddr } = connection;
-    const why = this.#handlers.whyNot(remotePeer.toString());
+    const why = this.#handlers.rejectionReason(remotePeer.toString());
     this.#options.log('info', `rejected ${remotePeer} at ${remoteAddr}: ${why}`);
-    this.#part(connection, partingMs);
+    this.#closeUnlessMember(connection, rejectionGraceMs);
     return why;
   }
 
@@ -355,11 +360,11 @@ export class Sessions {
    * Closes the connection after `afterMs` unless the peer is a member or a guest by then. Its other connections stay
    * open.
    */
-  #part(connection: Connection, afterMs: number): void {
-    afterStretched(afterMs, () => {
+  #closeUnlessMember(connection: Connection, afterMs: number): void {
+    setAdaptiveTimeout(afterMs, () => {
       const [{ membership }, peer] = [this.#options, connection.remotePeer.toString()];
       if (membership.admits(peer) || connection.status !== 'open') return;
-      if (membership.isGuest(peer)) return this.#part(connection, afterMs);
+      if (membership.isGuest(peer)) return this.#closeUnlessMember(connection, afterMs);
       connection.close().catch((error: Error) => connection.abort(error));
     });
   }

@@ -4,7 +4,7 @@ import type { Log } from './types.ts';
 
 /** The most log lines of one kind per minute. */
 const maxLines = 10;
-const seconds = 60;
+const windowSeconds = 60;
 /** The length limit of a line and of each string field: enough for a few addresses. */
 const maxChars = 400;
 
@@ -12,15 +12,15 @@ const maxChars = 400;
  * Wraps `log` so that it truncates lines, and limits the rate of similar lines. Lines count as similar if they differ
  * only in member ids, addresses and numbers.
  */
-export function sparingLog(log: Log): Log {
-  const lines = new RateLimiter({ points: maxLines, duration: seconds });
+export function rateLimitedLog(log: Log): Log {
+  const limiter = new RateLimiter({ points: maxLines, duration: windowSeconds });
   return (level, text, data) => {
-    if (level === 'debug') return log(level, short(text), data);
-    const { consumedPoints } = lines.penalty(kindOf(text));
+    if (level === 'debug') return log(level, truncate(text), data);
+    const { consumedPoints } = limiter.penalty(kindOf(text));
     if (consumedPoints > maxLines + 1) return;
     const isLast = consumedPoints > maxLines;
-    const more = isLast ? ' Similar lines are suppressed for a minute.' : '';
-    log(level, short(text) + more, data && shortened(data));
+    const suffix = isLast ? ' Similar lines are suppressed for a minute.' : '';
+    log(level, truncate(text) + suffix, data && truncateFields(data));
   };
 }
 
@@ -30,13 +30,15 @@ function kindOf(text: string): string {
   return words.slice(0, 8).join(' ');
 }
 
-function short(text: string): string {
+function truncate(text: string): string {
   return text.length > maxChars ? `${text.slice(0, maxChars)}...` : text;
 }
 
-function shortened(data: Readonly<Record<string, unknown>>): Readonly<Record<string, unknown>> {
+function truncateFields(
+  data: Readonly<Record<string, unknown>>,
+): Readonly<Record<string, unknown>> {
   const fields = Object.entries(data);
   return Object.fromEntries(
-    fields.map(([name, value]) => [name, typeof value === 'string' ? short(value) : value]),
+    fields.map(([name, value]) => [name, typeof value === 'string' ? truncate(value) : value]),
   );
 }

@@ -4,10 +4,10 @@ import { encodeEntry } from '@hedgerow/core/entries';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { directProtocol, gossipTopic } from './protocols.ts';
-import { buildDictionary, Squeezer } from './squeeze.ts';
+import { buildDictionary, Compressor } from './squeeze.ts';
 
 const network = `sha256:${'7e'.repeat(32)}`;
-const squeezer = new Squeezer(network);
+const squeezer = new Compressor(network);
 const most = 1 << 20;
 
 describe('message compression', () => {
@@ -20,7 +20,7 @@ describe('message compression', () => {
       fc.property(bytes, (message) => {
         const frame = squeezer.compress(message);
         expect(frame.length).toBeLessThanOrEqual(message.length + 1);
-        expect(Buffer.from(squeezer.unsqueeze(frame, most) ?? [])).toEqual(Buffer.from(message));
+        expect(Buffer.from(squeezer.decompress(frame, most) ?? [])).toEqual(Buffer.from(message));
       }),
     );
   });
@@ -30,7 +30,7 @@ describe('message compression', () => {
     const frames = Array.from({ length: 200 }, () =>
       squeezer.compress(Buffer.from(randomBytes(300).toString('hex'))),
     );
-    const buffers = new Set(frames.map((frame) => squeezer.unsqueeze(frame, most)?.buffer));
+    const buffers = new Set(frames.map((frame) => squeezer.decompress(frame, most)?.buffer));
     const keptBytes = [...buffers].reduce((sum, each) => sum + (each?.byteLength ?? Number.NaN), 0);
     expect(keptBytes / frames.length).toBeLessThan(4_096);
   });
@@ -51,19 +51,19 @@ describe('message compression', () => {
 
   it('rejects a malformed frame, and one that expands beyond the limits', () => {
     for (const frame of [[], [1], [2, 0], [1, 0xff, 0xff]])
-      expect(squeezer.unsqueeze(Uint8Array.from(frame), most)).toBeUndefined();
+      expect(squeezer.decompress(Uint8Array.from(frame), most)).toBeUndefined();
     const message = Buffer.concat(
       Array.from({ length: 9 }, () => randomBytes(300)).flatMap((each) => [each, each]),
     );
     const frame = squeezer.compress(message);
-    expect(squeezer.unsqueeze(frame, most)).toHaveLength(message.length);
-    expect(squeezer.unsqueeze(Uint8Array.of(...frame, 0), most)).toBeUndefined();
+    expect(squeezer.decompress(frame, most)).toHaveLength(message.length);
+    expect(squeezer.decompress(Uint8Array.of(...frame, 0), most)).toBeUndefined();
     const long = squeezer.compress(new Uint8Array(randomBytes(600)));
-    expect(squeezer.unsqueeze(long, 599)).toBeUndefined();
+    expect(squeezer.decompress(long, 599)).toBeUndefined();
     const bomb = Uint8Array.of(1, ...deflateRawSync(new Uint8Array(most / 2)));
-    expect(squeezer.unsqueeze(bomb, most)).toBeUndefined();
+    expect(squeezer.decompress(bomb, most)).toBeUndefined();
     const zeros = new Uint8Array(most / 2);
-    expect(squeezer.unsqueeze(squeezer.compress(zeros), most)).toHaveLength(zeros.length);
+    expect(squeezer.decompress(squeezer.compress(zeros), most)).toHaveLength(zeros.length);
   });
 
   it('has a dictionary that cannot change without new protocol versions', () => {

@@ -6,7 +6,7 @@ import { constants, deflateRawSync, inflateRawSync } from 'node:zlib';
 import type { NetworkId } from '@hedgerow/core/crypto';
 import { encode } from 'cborg';
 
-const [plain, deflated] = [0, 1];
+const [plainTag, deflatedTag] = [0, 1];
 
 /** The size in bytes below which a message is not worth compressing. */
 const minCompressBytes = 384;
@@ -31,14 +31,14 @@ interface ZlibResult {
  * Removes the engine's reference to its output. Only a full garbage collection frees an engine, so a burst of messages would
  * otherwise hold tens of megabytes, which the C library then keeps.
  */
-function detached(returned: unknown): ZlibResult {
-  const result = returned as ZlibResult;
+function releaseOutputBuffer(zlibOutput: unknown): ZlibResult {
+  const result = zlibOutput as ZlibResult;
   result.engine._outBuffer = null;
   return result;
 }
 
 /** Compresses and decompresses frames with the dictionary of one cluster. */
-export class Squeezer {
+export class Compressor {
   readonly #dictionary: Uint8Array;
 
   constructor(network: NetworkId) {
@@ -47,24 +47,25 @@ export class Squeezer {
 
   /** Returns the frame for a message, which is compressed if that is worthwhile. */
   compress(bytes: Uint8Array): Uint8Array {
-    if (bytes.length < minCompressBytes) return framed(plain, bytes);
+    if (bytes.length < minCompressBytes) return buildFrame(plainTag, bytes);
     const dictionary = this.#dictionary;
     const options = { ...zlibOptions, dictionary, info: true, ...chunkOptions(bytes.length) };
-    const small = detached(deflateRawSync(bytes, options)).buffer;
-    const isWorth = small.length < bytes.length && small.length * maxRatio >= bytes.length;
-    return isWorth ? framed(deflated, small) : framed(plain, bytes);
+    const compressed = releaseOutputBuffer(deflateRawSync(bytes, options)).buffer;
+    const isWorthwhile =
+      compressed.length < bytes.length && compressed.length * maxRatio >= bytes.length;
+    return isWorthwhile ? buildFrame(deflatedTag, compressed) : buildFrame(plainTag, bytes);
   }
 
   /** The message in a frame. Undefined if the frame is malformed or the message exceeds `maxBytes`. */
-  unsqueeze(frame: Uint8Array, maxBytes: number): Uint8Array | undefined {
+  decompress(frame: Uint8Array, maxBytes: number): Uint8Array | undefined {
     const bytes = frame.subarray(1);
-    if (frame[0] === plain) return bytes.length <= maxBytes ? bytes : undefined;
-    if (frame[0] !== deflated || bytes.length === 0) return undefined;
+    if (frame[0] === plainTag) return bytes.length <= maxBytes ? bytes : undefined;
+    if (frame[0] !== deflatedTag || bytes.length === 0) return undefined;
     const maxOutputLength = Math.min(maxBytes, bytes.length * maxRatio);
     const dictionary = this.#dictionary;
     const options = { dictionary, maxOutputLength, info: true, ...chunkOptions(3 * bytes.length) };
     try {
-      const inflated = detached(inflateRawSync(bytes, options));
+      const inflated = releaseOutputBuffer(inflateRawSync(bytes, options));
       // Reject trailing bytes, which would let a peer make any number of distinct frames from one message.
       return inflated.engine.bytesWritten === bytes.length ? inflated.buffer : undefined;
     } catch {
@@ -78,7 +79,7 @@ function chunkOptions(expectedBytes: number): { readonly chunkSize: number } {
   return { chunkSize: Math.min(constants.Z_DEFAULT_CHUNK, constants.Z_MIN_CHUNK + expectedBytes) };
 }
 
-function framed(kind: number, bytes: Uint8Array): Uint8Array {
+function buildFrame(kind: number, bytes: Uint8Array): Uint8Array {
   const frame = new Uint8Array(1 + bytes.length);
   frame[0] = kind;
   frame.set(bytes, 1);

@@ -2,16 +2,16 @@ import { randomBytes } from 'node:crypto';
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { expect, it } from 'vitest';
-import { Squeezer } from './squeeze.ts';
+import { Compressor } from './squeeze.ts';
 
 it('compressing a burst of messages leaves no buffers that only a full garbage collection frees', () => {
   setFlagsFromString('--expose-gc');
   const collect = runInNewContext('gc');
-  const squeezer = new Squeezer('sha256:00');
+  const squeezer = new Compressor('sha256:00');
   const message = Buffer.from(randomBytes(7_500).toString('hex'));
   const before = process.memoryUsage().arrayBuffers;
   for (let count = 0; count < 800; count += 1) {
-    const copy = squeezer.unsqueeze(squeezer.compress(message), message.length);
+    const copy = squeezer.decompress(squeezer.compress(message), message.length);
     expect(message.equals(copy ?? Buffer.of())).toBe(true);
     if (count % 40 === 39) collect({ type: 'minor' });
   }

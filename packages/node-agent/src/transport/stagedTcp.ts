@@ -6,8 +6,8 @@
 import type { Connection, DialTransportOptions, Upgrader } from '@libp2p/interface';
 import { tcp } from '@libp2p/tcp';
 import { socketLookup } from './hostLookup.ts';
-import { allowedMs, handshakeMs } from './protocols.ts';
-import { afterStretched, withinStretched } from './stretch.ts';
+import { handshakeTimeoutMs, roundTripsTimeoutMs } from './protocols.ts';
+import { setAdaptiveTimeout, withAdaptiveTimeout } from './stretch.ts';
 
 /** The peer accepted the TCP connection, and the handshake timed out. */
 export class SlowHandshakeError extends Error {
@@ -28,12 +28,12 @@ export function stagedTcp(maxConnections: number): ReturnType<typeof tcp> {
     const dial = transport.dial.bind(transport);
     const createListener = transport.createListener.bind(transport);
     transport.dial = (address, options: DialTransportOptions) =>
-      withinStretched(handshakeMs, (late) => {
-        const signal = AbortSignal.any([options.signal, late]);
-        return dialInStages((staged) => dial(address, staged), { ...options, signal });
+      withAdaptiveTimeout(handshakeTimeoutMs, (timeout) => {
+        const signal = AbortSignal.any([options.signal, timeout]);
+        return dialInStages((stageOptions) => dial(address, stageOptions), { ...options, signal });
       });
     transport.createListener = (options) =>
-      createListener({ ...options, upgrader: timedInbound(options.upgrader) });
+      createListener({ ...options, upgrader: withInboundTimeout(options.upgrader) });
     return transport;
   };
 }
@@ -44,8 +44,8 @@ function dialInStages(
 ): Promise<Connection> {
   const connecting = new AbortController();
   // The kernels open the TCP connection however slow the agents are, so this timeout has the multiplier 1.
-  const cancel = afterStretched(
-    allowedMs(1),
+  const cancel = setAdaptiveTimeout(
+    roundTripsTimeoutMs(1),
     () => connecting.abort(),
     () => 1,
   );
@@ -61,9 +61,11 @@ function dialInStages(
 }
 
 /** Wraps an upgrader so that it aborts an inbound connection whose handshake takes too long. */
-function timedInbound(upgrader: Upgrader): Upgrader {
+function withInboundTimeout(upgrader: Upgrader): Upgrader {
   const upgradeInbound: Upgrader['upgradeInbound'] = (connection, options) => {
-    const cancel = afterStretched(handshakeMs, () => connection.abort(new SlowHandshakeError()));
+    const cancel = setAdaptiveTimeout(handshakeTimeoutMs, () =>
+      connection.abort(new SlowHandshakeError()),
+    );
     return upgrader.upgradeInbound(connection, options).finally(cancel);
   };
   return { upgradeInbound } as Upgrader;

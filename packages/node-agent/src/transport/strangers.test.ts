@@ -9,7 +9,7 @@ import {
   network,
   type Peer,
   resend,
-  started,
+  startPeer,
   until,
 } from './testPeers.ts';
 
@@ -20,7 +20,7 @@ const hello: Message = { type: 'hello', network, bootNonce: 'n', hash: '0'.repea
 
 /** A node with a list of members of its own. */
 async function knowing(members: Set<string>): Promise<Peer> {
-  return started(1, { admits: (member) => members.has(member) });
+  return startPeer(1, { admits: (member) => members.has(member) });
 }
 
 async function dial(from: Peer, to: Peer): Promise<void> {
@@ -30,7 +30,7 @@ async function dial(from: Peer, to: Peer): Promise<void> {
 describe('a non-member', () => {
   it('that sends anything but hello is disconnected, and is told why', async () => {
     const a = await knowing(new Set());
-    const b = await started(2);
+    const b = await startPeer(2);
     await dial(b, a);
     b.transport.send(a.member, resend(1));
     await until(() => b.transport.dials().some(({ refusal }) => refusal !== undefined));
@@ -45,7 +45,7 @@ describe('a non-member', () => {
   it('stays connected if it is admitted after its hello, and loses no message', async () => {
     const members = new Set<string>();
     const a = await knowing(members);
-    const b = await started(2);
+    const b = await startPeer(2);
     await dial(b, a);
     b.transport.send(a.member, hello);
     b.transport.send(a.member, resend(1));
@@ -59,7 +59,7 @@ describe('a non-member', () => {
   it('whose hello proves no membership is told why it is refused, at each attempt', async () => {
     const a = await knowing(new Set());
     for (const name of ['first', 'again']) {
-      const b = await started(2);
+      const b = await startPeer(2);
       await dial(b, a);
       b.transport.send(a.member, hello);
       await until(() => b.transport.dials().some(({ refusal }) => refusal !== undefined));
@@ -71,8 +71,8 @@ describe('a non-member', () => {
   it('receives no gossip, and its own gossip is ignored', async () => {
     const members = new Set<string>();
     const a = await knowing(members);
-    const friend = await started(2);
-    const nonMember = await started(3);
+    const friend = await startPeer(2);
+    const nonMember = await startPeer(3);
     members.add(friend.member);
     await connect(a, friend);
     await dial(nonMember, a);
@@ -87,7 +87,7 @@ describe('a non-member', () => {
   it('is not sent the pre-shared keys until it is admitted', async () => {
     const members = new Set<string>();
     const a = await knowing(members);
-    const [late, nonMember] = [await started(2), await started(3)];
+    const [late, nonMember] = [await startPeer(2), await startPeer(3)];
     for (const each of [nonMember, late]) {
       await dial(each, a);
       await until(() => a.events.includes(`+${each.member}`));
@@ -100,8 +100,8 @@ describe('a non-member', () => {
   });
 
   it('that is a guest stays connected, and may send only hello and checkpoint messages', async () => {
-    const a = await started(1, { admits: () => false, isGuest: () => true });
-    const b = await started(2);
+    const a = await startPeer(1, { admits: () => false, isGuest: () => true });
+    const b = await startPeer(2);
     await dial(b, a);
     const request: Message = { type: 'checkpointRequest', id: '0'.repeat(64), offset: 0 };
     for (const message of [hello, resend(1), request]) b.transport.send(a.member, message);
@@ -112,7 +112,7 @@ describe('a non-member', () => {
   });
 
   it('that has just lost its membership is disconnected at its next message', async () => {
-    const b = await started(2);
+    const b = await startPeer(2);
     const members = new Set([b.member]);
     const a = await knowing(members);
     await dial(b, a);

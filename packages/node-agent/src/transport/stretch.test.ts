@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { loopDelays } from '../support/loopDelay.ts';
-import { afterStretched } from './stretch.ts';
+import { setAdaptiveTimeout } from './stretch.ts';
 
 beforeEach(() => void vi.useFakeTimers());
 afterEach(() => {
@@ -14,7 +14,7 @@ it.each([
   [3_600_000, 8],
 ])('a stall of %i ms during a timeout multiplies it by %i', (delayMs, multiplier) => {
   const expire = vi.fn();
-  afterStretched(1000, expire);
+  setAdaptiveTimeout(1000, expire);
   vi.spyOn(loopDelays, 'within').mockReturnValue([0, delayMs, 0]);
   vi.advanceTimersByTime(multiplier * 1000 - 1);
   expect(expire).not.toHaveBeenCalled();
@@ -25,7 +25,7 @@ it.each([
 it('a timeout can be cancelled after it has stretched', () => {
   vi.spyOn(loopDelays, 'within').mockReturnValue([1000]);
   const expire = vi.fn();
-  const cancel = afterStretched(1000, expire);
+  const cancel = setAdaptiveTimeout(1000, expire);
   vi.advanceTimersByTime(1500);
   cancel();
   vi.runAllTimers();

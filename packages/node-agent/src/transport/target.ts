@@ -4,7 +4,7 @@ import type { MemberId } from '@hedgerow/core/crypto';
 import type { DialFault } from './types.ts';
 
 /** The outcome of a dial: the member that answered, or the fault. */
-export type Dialled = Result<MemberId, Refusal<DialFault>>;
+export type DialResult = Result<MemberId, Refusal<DialFault>>;
 
 /** An address or a member that is dialled until it answers. */
 export interface Target {
@@ -16,18 +16,18 @@ export interface Target {
    * True if the target is known to exist, because it was connected once or an operator or a token named it. Dials to
    * other targets are rate-limited.
    */
-  isReal: boolean;
+  isKnownToExist: boolean;
   failures: number;
   dueMs: number;
-  underway: Promise<Dialled> | undefined;
+  activeDial: Promise<DialResult> | undefined;
   refusal: Refusal<DialFault> | undefined;
   /** The address comes from a token and may be stale, so it is dialled only while no member is connected. */
   readonly isFallback: boolean;
 }
 
 /** True while a dial to the target is in progress. */
-export function isUnderway(target: Target): boolean {
-  return target.underway !== undefined;
+export function isDialling(target: Target): boolean {
+  return target.activeDial !== undefined;
 }
 
 /** True if the target will always lead to this node. A DNS name may do so only while its record is stale. */
@@ -43,32 +43,38 @@ export function newTarget(
   isFallback = false,
 ): Target {
   const dueMs = performance.now() + waitMs;
-  const fresh = { isReal: false, failures: 0, dueMs, underway: undefined, refusal: undefined };
-  return { member, announced: addresses, addresses, isFallback, ...fresh };
+  const initialState = {
+    isKnownToExist: false,
+    failures: 0,
+    dueMs,
+    activeDial: undefined,
+    refusal: undefined,
+  };
+  return { member, announced: addresses, addresses, isFallback, ...initialState };
 }
 
 /**
  * Updates a target to a member's announced addresses. If they changed, the backoff is reset and it is dialled at once.
  */
-export function move(target: Target, addresses: readonly string[]): void {
+export function updateAddresses(target: Target, addresses: readonly string[]): void {
   if (target.announced === addresses) return;
   target.announced = addresses;
   const known = new Set(target.addresses);
   if (known.size === addresses.length && addresses.every((each) => known.has(each))) return;
   target.addresses = addresses;
-  settle(target);
+  resetBackoff(target);
 }
 
 /**
  * Moves the first two addresses to the end, so that the next dial tries others. Two addresses that do not answer use up
  * a dial's whole timeout.
  */
-export function rotated(addresses: readonly string[]): readonly string[] {
+export function rotateAddresses(addresses: readonly string[]): readonly string[] {
   return [...addresses.slice(2), ...addresses.slice(0, 2)];
 }
 
 /** Clears the target's failures and backoff, so that the next dial is due at once. */
-export function settle(target: Target): void {
+export function resetBackoff(target: Target): void {
   target.failures = 0;
   target.refusal = undefined;
   target.dueMs = 0;

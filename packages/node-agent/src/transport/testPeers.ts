@@ -9,7 +9,7 @@ export const genesis: Uint8Array = new TextEncoder().encode('the genesis of thes
 export const network: string = networkOf(genesis);
 export const psk: Uint8Array = new Uint8Array(32).fill(1);
 export const wrongPsk: Uint8Array = new Uint8Array(32).fill(2);
-export const anywhere: string[] = ['/ip4/127.0.0.1/tcp/0'];
+export const anyLoopbackPort: string[] = ['/ip4/127.0.0.1/tcp/0'];
 
 export function networkOf(bytes: Uint8Array): string {
   return `sha256:${createHash('sha256').update(bytes).digest('hex')}`;
@@ -35,21 +35,25 @@ interface Genesis {
   readonly psk?: Uint8Array;
 }
 
-const closing: (() => Promise<unknown>)[] = [];
+const cleanups: (() => Promise<unknown>)[] = [];
 
 /** Registers a cleanup function for `closeAll` to run after the test. */
 export function closeLater(close: () => Promise<unknown>): void {
-  closing.push(close);
+  cleanups.push(close);
 }
 
 /** Runs the registered cleanups. Call it after each test. */
 export async function closeAll(): Promise<void> {
-  await Promise.all(closing.splice(0).map((close) => close()));
+  await Promise.all(cleanups.splice(0).map((close) => close()));
 }
 
 export async function peer(
   n: number,
-  { genesis: own = genesis, psk: key = psk, ...options }: Partial<TransportOptions> & Genesis = {},
+  {
+    genesis: ownGenesis = genesis,
+    psk: key = psk,
+    ...options
+  }: Partial<TransportOptions> & Genesis = {},
   verdict: (update: string) => Verdict = () => 'accept',
 ): Promise<Peer> {
   const messages: Peer['messages'] = [];
@@ -60,18 +64,18 @@ export async function peer(
     key: keyOf(n),
     keys: () => [key],
     network,
-    listen: anywhere,
+    listen: anyLoopbackPort,
     handlers: {
       onConnected: (member) => events.push(`+${member}`),
       onDisconnected: (member) => events.push(`-${member}`),
       onJoin: (_peer, request) => {
         const { network: ours = network } = options;
         if (request.network !== ours) return { kind: 'other-network', network: ours };
-        return { kind: 'welcome', genesis: own, proof: [] };
+        return { kind: 'welcome', genesis: ownGenesis, proof: [] };
       },
       onKeys: (from, keyRing) =>
         messages.push({ from, message: { type: 'syncHash', hash: text(keyRing) } }),
-      whyNot: (member) => `${member} is no member`,
+      rejectionReason: (member) => `${member} is no member`,
       onMessage: (from, message) => messages.push({ from, message }),
       checkGossip: (_from, update) => {
         const result = verdict(text(update));
@@ -82,19 +86,19 @@ export async function peer(
     log: (level, line) => log.push(`${level} ${line}`),
     ...options,
   });
-  closing.push(() => transport.stop());
+  cleanups.push(() => transport.stop());
   return { member: keyOf(n).member, transport, messages, gossip, events, log };
 }
 
-export async function started(...args: Parameters<typeof peer>): Promise<Peer> {
-  const made = await peer(...args);
-  must(await made.transport.start());
-  return made;
+export async function startPeer(...args: Parameters<typeof peer>): Promise<Peer> {
+  const created = await peer(...args);
+  must(await created.transport.start());
+  return created;
 }
 
 /** Resolves when the condition holds; the test's own time-out is the only clock. */
-export async function until(holds: () => boolean): Promise<void> {
-  while (!holds()) await new Promise((resolve) => setTimeout(resolve, 5));
+export async function until(condition: () => boolean): Promise<void> {
+  while (!condition()) await new Promise((resolve) => setTimeout(resolve, 5));
 }
 
 export async function connect(a: Peer, b: Peer): Promise<void> {

@@ -16,10 +16,10 @@ export class Traffic {
   };
 
   /** The time of the last message to or from each peer. Monotonic milliseconds. */
-  readonly #lastMs = new Map<MemberId, number>();
+  readonly #lastActivityMs = new Map<MemberId, number>();
 
   sent(bytes: number, to: MemberId): void {
-    this.#lastMs.set(to, performance.now());
+    this.#lastActivityMs.set(to, performance.now());
     this.#count.sent += 1;
     this.#count.bytesSent += bytes;
   }
@@ -29,7 +29,7 @@ export class Traffic {
   }
 
   received(bytes: number, from: MemberId): void {
-    this.#lastMs.set(from, performance.now());
+    this.#lastActivityMs.set(from, performance.now());
     this.#count.received += 1;
     this.#count.bytesReceived += bytes;
   }
@@ -47,12 +47,12 @@ export class Traffic {
 
   /** The time since the last message to or from the peer, in milliseconds. Infinite if there was none. */
   idleMs(peer: MemberId): number {
-    return performance.now() - (this.#lastMs.get(peer) ?? Number.NEGATIVE_INFINITY);
+    return performance.now() - (this.#lastActivityMs.get(peer) ?? Number.NEGATIVE_INFINITY);
   }
 
   /** Drops the record of a peer's activity. Call it when the last connection to the peer has closed. */
-  ended(peer: MemberId): void {
-    this.#lastMs.delete(peer);
+  dropPeer(peer: MemberId): void {
+    this.#lastActivityMs.delete(peer);
   }
 
   stats(): TransportStats {

@@ -2,14 +2,14 @@ import { must } from '@hedgerow/core';
 import type { Message } from '@hedgerow/core/cluster';
 import { afterEach, describe, expect, it } from 'vitest';
 import { maxGossipBytes, type Verdict } from './index.ts';
-import { bytes, closeAll, connect, resend, started, until } from './testPeers.ts';
+import { bytes, closeAll, connect, resend, startPeer, until } from './testPeers.ts';
 
 afterEach(closeAll);
 
 describe('two members', () => {
   it('talk both ways, in order, over one connection', async () => {
-    const a = await started(1);
-    const b = await started(2, { bootstrap: a.transport.addresses() });
+    const a = await startPeer(1);
+    const b = await startPeer(2, { bootstrap: a.transport.addresses() });
     await until(() => a.transport.connected().length + b.transport.connected().length === 2);
     for (let i = 0; i < 200; i += 1) b.transport.send(a.member, resend(i));
     const large: Message = { type: 'syncUpdate', update: new Uint8Array(1_000_000), more: false };
@@ -24,18 +24,18 @@ describe('two members', () => {
 
   it('report a connection before its first message, and a disconnection after its last', async () => {
     const order: string[] = [];
-    const a = await started(1, {
+    const a = await startPeer(1, {
       handlers: {
         onConnected: () => order.push('connected'),
         onDisconnected: () => order.push('disconnected'),
         onJoin: () => ({ kind: 'elsewhere', dial: [] }),
         onMessage: () => order.push('message'),
-        whyNot: () => '',
+        rejectionReason: () => '',
         onKeys: () => {},
         checkGossip: () => 'ignore',
       },
     });
-    const b = await started(2);
+    const b = await startPeer(2);
     must(await b.transport.dial(a.transport.addresses()));
     b.transport.send(a.member, resend(1));
     await until(() => order.includes('message'));
@@ -46,8 +46,8 @@ describe('two members', () => {
   });
 
   it('deliver the messages that one sends just before it stops', async () => {
-    const a = await started(1);
-    const b = await started(2);
+    const a = await startPeer(1);
+    const b = await startPeer(2);
     await connect(a, b);
     const large: Message = { type: 'syncUpdate', update: new Uint8Array(300_000), more: false };
     b.transport.send(a.member, large);
@@ -58,13 +58,13 @@ describe('two members', () => {
   });
 
   it('find each other again after one restarted on the same port', async () => {
-    const a = await started(1);
+    const a = await startPeer(1);
     const listen = a.transport.addresses().map((address) => address.replace(/\/p2p.*/, ''));
-    const b = await started(2, { bootstrap: listen });
+    const b = await startPeer(2, { bootstrap: listen });
     await until(() => b.transport.connected().length === 1);
     await a.transport.stop();
     await until(() => b.transport.connected().length === 0);
-    const again = await started(1, { listen });
+    const again = await startPeer(1, { listen });
     await until(() => again.transport.connected().length === 1);
     again.transport.send(b.member, resend(7));
     await until(() => b.messages.length === 1);
@@ -72,8 +72,8 @@ describe('two members', () => {
   });
 
   it('dial the peers that they are given, and drop messages for an unconnected member', async () => {
-    const a = await started(1);
-    const b = await started(2);
+    const a = await startPeer(1);
+    const b = await startPeer(2);
     b.transport.send(a.member, resend(1));
     expect(b.transport.stats()).toMatchObject({ sent: 0, dropped: 1 });
     const dial = ['/ip4/127.0.0.1/udp/1', '/unix/tmp/socket', ...a.transport.addresses()];
@@ -83,11 +83,11 @@ describe('two members', () => {
   });
 
   it('connect on demand for a message, and disconnect when idle', async () => {
-    const a = await started(1);
-    const b = await started(2);
+    const a = await startPeer(1);
+    const b = await startPeer(2);
     const places = new Map([[a.member, a.transport.addresses()]]);
-    const c = await started(3, {
-      placesOf: (member) => places.get(member),
+    const c = await startPeer(3, {
+      lookUpAddresses: (member) => places.get(member),
       limits: { idleMs: 400 },
     });
     c.transport.send(a.member, resend(1));
@@ -106,8 +106,8 @@ describe('two members', () => {
   });
 
   it('limit the bytes that are queued for a peer, and drop further messages', async () => {
-    const a = await started(1);
-    const b = await started(2, { limits: { maxQueuedBytes: 1_000_000 } });
+    const a = await startPeer(1);
+    const b = await startPeer(2, { limits: { maxQueuedBytes: 1_000_000 } });
     await connect(a, b);
     const large: Message = { type: 'syncUpdate', update: new Uint8Array(600_000), more: true };
     for (let i = 0; i < 20; i += 1) b.transport.send(a.member, large);
@@ -124,9 +124,9 @@ describe('two members', () => {
 
 describe('gossip', () => {
   it('reaches indirectly connected members exactly once', async () => {
-    const a = await started(1);
-    const b = await started(2);
-    const c = await started(3);
+    const a = await startPeer(1);
+    const b = await startPeer(2);
+    const c = await startPeer(3);
     await connect(a, b);
     await connect(a, c);
     let i = 0;
@@ -145,9 +145,9 @@ describe('gossip', () => {
 
   it('is not passed on when the validator refuses it', async () => {
     const check = (words: string): Verdict => (words.startsWith('bad') ? 'reject' : 'accept');
-    const a = await started(1, {}, check);
-    const b = await started(2);
-    const c = await started(3);
+    const a = await startPeer(1, {}, check);
+    const b = await startPeer(2);
+    const c = await startPeer(3);
     await connect(a, b);
     await connect(a, c);
     let i = 0;
@@ -161,7 +161,7 @@ describe('gossip', () => {
   });
 
   it('logs no warning for an oversized update, which anti-entropy carries, or when there is no peer', async () => {
-    const a = await started(1);
+    const a = await startPeer(1);
     a.transport.gossip(new Uint8Array(maxGossipBytes + 1));
     a.transport.gossip(bytes('alone'));
     await until(() => a.log.some((line) => line.includes('to 0 peers')));

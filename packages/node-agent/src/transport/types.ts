@@ -97,13 +97,13 @@ interface TransportHandlers {
   /** A dial failed for a new reason, which `dials` now reports. */
   onDialFault?(fault: DialFault): void;
   /** The reason to send a connected non-member for rejecting it. */
-  whyNot(peer: MemberId): string;
-  /** A node asks to join, or whether it is known here. `seenAt` is the IP address at its end of the connection. */
-  onJoin(peer: MemberId, question: JoinQuestion, seenAt: string): JoinAnswer;
+  rejectionReason(peer: MemberId): string;
+  /** A node asks to join, or whether it is known here. `remoteIp` is the IP address at its end of the connection. */
+  onJoin(peer: MemberId, question: JoinQuestion, remoteIp: string): JoinAnswer;
   /** A member sent the signed list of pre-shared keys; see `sendKeys`. */
   onKeys(from: MemberId, keyRing: Uint8Array): void;
   /** A member forwarded an order about this node; see `orderLeave`. The handler must check who signed it. */
-  onOrdered?(order: Uint8Array): void;
+  onLeaveOrder?(order: Uint8Array): void;
   /** Answers a member's `queryStatus` for this node's status. Undefined sends no answer. */
   onStatusQuery?(): Uint8Array | undefined;
   /** Answers a member's `queryRoutes`. */
@@ -181,7 +181,7 @@ export interface TransportOptions {
    * after `idleMs` without traffic. Without addresses, which is the default, a message to an unconnected member is
    * dropped.
    */
-  readonly placesOf?: (member: MemberId) => readonly string[] | undefined;
+  readonly lookUpAddresses?: (member: MemberId) => readonly string[] | undefined;
   /** Versions of the direct protocol to speak. Default: `directVersions`. */
   readonly versions?: DirectVersions;
   readonly limits?: Partial<Limits>;
@@ -211,7 +211,7 @@ export interface Transport {
    */
   stop(): Promise<void>;
   /**
-   * Queues a message for a connected peer. An unconnected member is dialled; the message waits for that if `placesOf`
+   * Queues a message for a connected peer. An unconnected member is dialled; the message waits for that if `lookUpAddresses`
    * has its addresses, and is dropped otherwise.
    */
   send(to: MemberId, message: Message): void;

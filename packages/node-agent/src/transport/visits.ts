@@ -8,18 +8,18 @@ import type { MemberId } from '@hedgerow/core/crypto';
 import type { Libp2p } from 'libp2p';
 import { detach } from '../support/bugs.ts';
 import { addressesOf } from './multiaddrs.ts';
-import { allowedMs } from './protocols.ts';
+import { roundTripsTimeoutMs } from './protocols.ts';
 import type { Redialer } from './redial.ts';
 import type { Traffic } from './traffic.ts';
 import type { TransportOptions } from './types.ts';
 
 /** How long a message waits for its connection: enough to dial and to open a session. */
-const connectTimeoutMs = allowedMs(9);
+const connectTimeoutMs = roundTripsTimeoutMs(9);
 /** The limits on queued messages per member, and on members with queued messages. */
 const maxMessages = 32;
 const maxMembers = 256;
 
-interface Call {
+interface MemberQueue {
   readonly messages: Message[];
   readonly untilMs: number;
 }
@@ -28,8 +28,8 @@ interface Call {
  * Queues messages to unconnected members of a large cluster while they are dialled. If the member does not connect in
  * time, its messages are dropped; the reducer resends what matters.
  */
-export class Calls {
-  readonly #calls = new Map<MemberId, Call>();
+export class PendingMessages {
+  readonly #queues = new Map<MemberId, MemberQueue>();
   readonly #nowMs: () => number;
 
   constructor(nowMs: () => number = () => performance.now()) {
@@ -37,27 +37,27 @@ export class Calls {
   }
 
   /** Queues a message for a member that is being dialled. False if a limit is reached. */
-  hold(to: MemberId, message: Message): boolean {
+  enqueue(to: MemberId, message: Message): boolean {
     const nowMs = this.#nowMs();
-    for (const [member, { untilMs }] of this.#calls) {
+    for (const [member, { untilMs }] of this.#queues) {
       if (untilMs > nowMs) break;
-      this.#calls.delete(member);
+      this.#queues.delete(member);
     }
-    const known = this.#calls.get(to);
-    if (known === undefined && this.#calls.size >= maxMembers) return false;
+    const known = this.#queues.get(to);
+    if (known === undefined && this.#queues.size >= maxMembers) return false;
     const messages = known?.messages ?? [];
     if (messages.length >= maxMessages) return false;
     messages.push(message);
     // Reinsert the member, so that the map stays in order of expiry.
-    this.#calls.delete(to);
-    this.#calls.set(to, { messages, untilMs: nowMs + connectTimeoutMs });
+    this.#queues.delete(to);
+    this.#queues.set(to, { messages, untilMs: nowMs + connectTimeoutMs });
     return true;
   }
 
   /** Removes and returns the queued messages of a member that has connected, in order. */
   take(member: MemberId): readonly Message[] {
-    const { messages = [], untilMs = 0 } = this.#calls.get(member) ?? {};
-    this.#calls.delete(member);
+    const { messages = [], untilMs = 0 } = this.#queues.get(member) ?? {};
+    this.#queues.delete(member);
     return untilMs > this.#nowMs() ? messages : [];
   }
 }
@@ -66,16 +66,16 @@ export class Calls {
  * At the limit of on-demand connections, one that has been idle for this many milliseconds may be closed. A peer that
  * answers after that opens a new connection.
  */
-const answerMs = 1_000;
+const minIdleMs = 1_000;
 /** The longest wait of `reach`. On the slowest link, it covers one dial that waits for a free slot behind another. */
-const reachMs = 2 * connectTimeoutMs;
+const reachTimeoutMs = 2 * connectTimeoutMs;
 /** How long `reach` waits for retries of a failed on-demand dial, and how often it checks. Milliseconds. */
-const [retriesMs, checkMs] = [3_000, 50];
+const [retryWindowMs, pollIntervalMs] = [3_000, 50];
 
 /** The dependencies of `OnDemandConnections`. */
-interface OnDemandOptions extends Pick<TransportOptions, 'placesOf'> {
+interface OnDemandOptions extends Pick<TransportOptions, 'lookUpAddresses'> {
   readonly node: Pick<Libp2p, 'getConnections'>;
-  readonly redialer: Pick<Redialer, 'call' | 'keeps' | 'isConnecting'>;
+  readonly redialer: Pick<Redialer, 'dialOnDemand' | 'isPermanentPeer' | 'isConnecting'>;
   readonly traffic: Traffic;
   readonly idleMs: number;
   readonly maxOnDemand: number;
@@ -85,8 +85,8 @@ interface OnDemandOptions extends Pick<TransportOptions, 'placesOf'> {
 /** Opens on-demand connections, limits their number, and closes idle ones. */
 export class OnDemandConnections {
   readonly #options: OnDemandOptions;
-  readonly #calls = new Calls();
-  readonly #ending = new Set<MemberId>();
+  readonly #pending = new PendingMessages();
+  readonly #closing = new Set<MemberId>();
   /** One entry for each query in progress. */
   readonly #queries = new Set<{ readonly member: MemberId }>();
   #timer: NodeJS.Timeout | undefined;
@@ -105,26 +105,26 @@ export class OnDemandConnections {
   }
 
   /** Queues the message and dials its recipient. False if the member has no known address or the queue is full. */
-  begin(to: MemberId, message: Message): boolean {
-    const places = this.#options.placesOf?.(to);
-    if (!places?.length || !this.#calls.hold(to, message)) return false;
-    this.#options.redialer.call(to, addressesOf(to, places));
+  queueAndDial(to: MemberId, message: Message): boolean {
+    const addresses = this.#options.lookUpAddresses?.(to);
+    if (!addresses?.length || !this.#pending.enqueue(to, message)) return false;
+    this.#options.redialer.dialOnDemand(to, addressesOf(to, addresses));
     return true;
   }
 
   /** Dials a member if necessary, and waits until `isOpen` or until the dial has failed. */
   async reach(member: MemberId, isOpen: () => boolean): Promise<void> {
-    const { placesOf, redialer } = this.#options;
-    const beganMs = performance.now();
-    while (!isOpen() || this.#ending.has(member)) {
-      const places = placesOf?.(member) ?? [];
-      if (places.length === 0 && !redialer.keeps(member)) return;
+    const { lookUpAddresses, redialer } = this.#options;
+    const startedAtMs = performance.now();
+    while (!isOpen() || this.#closing.has(member)) {
+      const addresses = lookUpAddresses?.(member) ?? [];
+      if (addresses.length === 0 && !redialer.isPermanentPeer(member)) return;
       // Request the dial in each round, because the redialer drops a target that has waited long for a free slot.
-      redialer.call(member, addressesOf(member, places));
-      const afterFailureMs = places.length > 0 ? retriesMs : 0;
-      const limitMs = redialer.isConnecting(member) ? reachMs : afterFailureMs;
-      if (performance.now() - beganMs >= limitMs) return;
-      await sleep(checkMs);
+      redialer.dialOnDemand(member, addressesOf(member, addresses));
+      const afterFailureMs = addresses.length > 0 ? retryWindowMs : 0;
+      const limitMs = redialer.isConnecting(member) ? reachTimeoutMs : afterFailureMs;
+      if (performance.now() - startedAtMs >= limitMs) return;
+      await sleep(pollIntervalMs);
     }
   }
 
@@ -136,8 +136,8 @@ export class OnDemandConnections {
   }
 
   /** Removes and returns the queued messages of a member that has connected. */
-  begun(member: MemberId): readonly Message[] {
-    return this.#calls.take(member);
+  takeQueued(member: MemberId): readonly Message[] {
+    return this.#pending.take(member);
   }
 
   /**
@@ -146,23 +146,26 @@ export class OnDemandConnections {
    */
   freeSlot(): boolean {
     const { maxOnDemand } = this.#options;
-    const visited = this.#visited();
-    if (visited.length < maxOnDemand) return true;
+    const peers = this.#dialledPeers();
+    if (peers.length < maxOnDemand) return true;
     // A connection without any traffic yet has just opened, so it does not count as idle.
-    const quiet = visited
+    const idleTimesMs = peers
       .map((peer) => this.#idleMs(peer))
       .map((ms) => (Number.isFinite(ms) ? ms : 0));
-    const maxIdleMs = Math.max(...quiet);
-    if (maxIdleMs >= answerMs) this.#end(visited[quiet.indexOf(maxIdleMs)] as MemberId);
-    return maxIdleMs >= answerMs;
+    const maxIdleMs = Math.max(...idleTimesMs);
+    if (maxIdleMs >= minIdleMs) this.#close(peers[idleTimesMs.indexOf(maxIdleMs)] as MemberId);
+    return maxIdleMs >= minIdleMs;
   }
 
   /** The peers of the on-demand connections that this node dialled, and must therefore close. */
-  #visited(): readonly MemberId[] {
-    const { node, redialer, placesOf } = this.#options;
+  #dialledPeers(): readonly MemberId[] {
+    const { node, redialer, lookUpAddresses } = this.#options;
     const dialled = node.getConnections().filter(({ direction }) => direction === 'outbound');
     return [...new Set(dialled.map(({ remotePeer }) => remotePeer.toString()))].filter(
-      (peer) => !this.#ending.has(peer) && !redialer.keeps(peer) && placesOf?.(peer) !== undefined,
+      (peer) =>
+        !this.#closing.has(peer) &&
+        !redialer.isPermanentPeer(peer) &&
+        lookUpAddresses?.(peer) !== undefined,
     );
   }
 
@@ -173,11 +176,11 @@ export class OnDemandConnections {
 
   #closeIdle(): void {
     const { idleMs } = this.#options;
-    for (const peer of this.#visited()) if (this.#idleMs(peer) >= idleMs) this.#end(peer);
+    for (const peer of this.#dialledPeers()) if (this.#idleMs(peer) >= idleMs) this.#close(peer);
   }
 
-  #end(peer: MemberId): void {
-    this.#ending.add(peer);
-    detach(this.#options.disconnect(peer).finally(() => this.#ending.delete(peer)));
+  #close(peer: MemberId): void {
+    this.#closing.add(peer);
+    detach(this.#options.disconnect(peer).finally(() => this.#closing.delete(peer)));
   }
 }

@@ -6,7 +6,7 @@
 import type { StreamMuxer, StreamMuxerFactory } from '@libp2p/interface';
 import { yamux } from '@libp2p/yamux';
 import { batchWrites } from './batchedWrites.ts';
-import { afterStretched } from './stretch.ts';
+import { setAdaptiveTimeout } from './stretch.ts';
 
 /**
  * The ping interval. The peer has half of it to answer, or longer while this node is slow. A side that received data in
@@ -28,26 +28,26 @@ interface Streams {
   onRemoteStream(stream: Window): void;
 }
 
-/** `StreamState.Established` of `@libp2p/yamux`. */
-const established = 3;
+/** `StreamState.OpenResult` of `@libp2p/yamux`. */
+const establishedState = 3;
 
 /**
  * Sends a window update only once half of the window is used, as yamux intends. `@libp2p/yamux` sends one after every
  * frame, which doubles the number of frames.
  */
-function withSeldomWindows<M extends StreamMuxer>(muxer: M): M {
-  const seldom = (stream: Window): Window => {
+function withLazyWindowUpdates<M extends StreamMuxer>(muxer: M): M {
+  const patchStream = (stream: Window): Window => {
     const { sendWindowUpdate } = stream;
     stream.sendWindowUpdate = () => {
       const isHalfUsed = 2 * stream.recvWindowCapacity <= stream.recvWindow;
-      if (isHalfUsed || stream.state !== established) sendWindowUpdate.call(stream);
+      if (isHalfUsed || stream.state !== establishedState) sendWindowUpdate.call(stream);
     };
     return stream;
   };
   const streams = muxer as unknown as Streams;
   const { onCreateStream, onRemoteStream } = streams;
-  streams.onCreateStream = () => seldom(onCreateStream.call(muxer));
-  streams.onRemoteStream = (stream) => onRemoteStream.call(muxer, seldom(stream));
+  streams.onCreateStream = () => patchStream(onCreateStream.call(muxer));
+  streams.onRemoteStream = (stream) => onRemoteStream.call(muxer, patchStream(stream));
   return muxer;
 }
 
@@ -55,15 +55,15 @@ function withSeldomWindows<M extends StreamMuxer>(muxer: M): M {
  * The streams of connections that were closed after an unanswered ping. A connection does not tell its streams why it
  * ended.
  */
-const unanswered = new WeakSet<object>();
+const timedOutStreams = new WeakSet<object>();
 
 /** True if the stream ended because its peer stopped answering. The peer may still be running behind a broken link. */
-export function wentUnanswered(stream: object): boolean {
-  return unanswered.has(stream);
+export function hadPingTimeout(stream: object): boolean {
+  return timedOutStreams.has(stream);
 }
 
 /** Creates the multiplexer for libp2p's `streamMuxers` option. */
-export function watchedMuxer(everyMs: number = pingIntervalMs): () => StreamMuxerFactory {
+export function watchedMuxer(intervalMs: number = pingIntervalMs): () => StreamMuxerFactory {
   // Turn off yamux's own keep-alive, which sends pings but does nothing when they go unanswered.
   const create = yamux({ enableKeepAlive: false });
   return () => {
@@ -78,19 +78,19 @@ export function watchedMuxer(everyMs: number = pingIntervalMs): () => StreamMuxe
         });
         const ping = async (): Promise<void> => {
           const pingedAtMs = performance.now();
-          if (pingedAtMs - lastReceivedMs < everyMs / 2) return;
+          if (pingedAtMs - lastReceivedMs < intervalMs / 2) return;
           muxer.ping().catch((error: Error) => connection.abort(error));
-          await new Promise<void>((resolve) => afterStretched(everyMs / 2, resolve));
+          await new Promise<void>((resolve) => setAdaptiveTimeout(intervalMs / 2, resolve));
           // Any data counts as an answer.
           if (lastReceivedMs >= pingedAtMs) return;
           clearInterval(timer);
-          for (const stream of muxer.streams) unanswered.add(stream);
+          for (const stream of muxer.streams) timedOutStreams.add(stream);
           connection.abort(new DOMException('the peer did not answer a ping', 'TimeoutError'));
         };
-        const timer = setInterval(ping, everyMs).unref();
+        const timer = setInterval(ping, intervalMs).unref();
         connection.addEventListener('close', () => clearInterval(timer));
         batchWrites(muxer, connection);
-        return withSeldomWindows(muxer);
+        return withLazyWindowUpdates(muxer);
       },
     };
   };

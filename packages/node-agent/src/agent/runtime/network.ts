@@ -44,7 +44,7 @@ export async function openTransport(
     polls: portSharingOf(options).polls,
     admits: (peer) => env.replica.admissions.isAdmitted(peer),
     isGuest: (peer) => guests.has(peer),
-    placesOf: (member) => onDemandAddresses(node, member),
+    lookUpAddresses: (member) => onDemandAddresses(node, member),
     log: (level, text, data) => log[level](data ?? {}, text),
     handlers: {
       onConnected: (peer, roundTripMs = 0) => {
@@ -63,7 +63,7 @@ export async function openTransport(
       },
       onNameLog: (from, frame) => parts().sharedNames.receive(from, frame),
       onDialFault: (fault) => reportDialFault(parts(), fault),
-      whyNot: (peer) => explainNonMember(node, peer),
+      rejectionReason: (peer) => explainNonMember(node, peer),
       onKeys: (from, encodedRing) => {
         if (preSharedKeys.receiveKeyRing(from, encodedRing)) transport.sendKeys(encodedRing);
         const newerRing = preSharedKeys.ringIfNewerThan(encodedRing);
@@ -120,7 +120,7 @@ function requestHandlers(
     onHealthQuery: async () => requests()?.health(),
     onScanRequest: async () => requests()?.scan(),
     onQuery: async (question, from) => requests()?.query(question, from),
-    onOrdered: (order) => requests()?.handleOrder(order),
+    onLeaveOrder: (order) => requests()?.handleOrder(order),
   };
 }
 
