@@ -1,13 +1,13 @@
 // The diagnostics that a replica of `openIpam` can report advise calls, and no commands.
 import { alarms, waitingCatalogue } from '@hedgerow/core/internal/diagnostics';
 import { expect, it } from 'vitest';
-import { inCalls } from '../../packages/node-agent/src/wording/inCalls.ts';
+import { rewordForLibrary } from '../../packages/node-agent/src/wording/inCalls.ts';
 import { alarmExamples, waitingExamples } from '../generators/diagnosticExamples.ts';
 
 function expectCalls(messages: object, examples: Readonly<Record<string, readonly object[]>>) {
   for (const [cause, render] of Object.entries(messages))
     for (const args of examples[cause] ?? [])
-      expect(inCalls(render(args))).not.toContain('hedgerow ');
+      expect(rewordForLibrary(render(args))).not.toContain('hedgerow ');
 }
 
 it.each([
@@ -32,5 +32,5 @@ it.each([
   ['"hedgerow status" shows why.', 'agent.status() shows why.'],
   ['run `hedgerow dispute ls`', 'run `hedgerow dispute ls` (needs `api: true`)'],
 ])('the library rewrites the CLI advice in %s idempotently', (message, expected) => {
-  expect(inCalls(inCalls(message))).toBe(expected);
+  expect(rewordForLibrary(rewordForLibrary(message))).toBe(expected);
 });

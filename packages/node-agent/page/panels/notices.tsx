@@ -3,7 +3,7 @@ import type { MemberId } from '@hedgerow/core/crypto';
 import { adviceFor, waitingCatalogue } from '@hedgerow/core/internal/diagnostics';
 import type { NoticeRow, Snapshot } from '../../src/api/map/snapshot.ts';
 import { plural } from '../../src/support/text.ts';
-import { furtherSteps, harmlessSteps } from '../../src/wording/outageSteps.ts';
+import { furtherStepsHint, harmlessSteps } from '../../src/wording/outageSteps.ts';
 import { clockText, nameOf } from '../words/names.ts';
 
 type Notice = Exclude<NoticeRow, { readonly kind: 'recovery' }> & { readonly risk?: string };
@@ -56,7 +56,7 @@ function Recovery({ steps }: Plan) {
           </li>
         ))}
       </ol>
-      {harmless !== undefined && <p>{furtherSteps}</p>}
+      {harmless !== undefined && <p>{furtherStepsHint}</p>}
     </article>
   );
 }

@@ -2,7 +2,7 @@
 import { callAgent } from '../api/index.ts';
 import type { RemovalStep } from '../contract/departures.ts';
 import type { RecoveryStatus, Status } from '../contract/status.ts';
-import { isOutage, outageRoster, outageSteps, stepsIn } from '../wording/outageSteps.ts';
+import { adaptStepsToEnv, isOutage, outageRoster, outageSteps } from '../wording/outageSteps.ts';
 import { advisedSteps, maxAdvisedHosts, type Roster } from '../wording/removals.ts';
 import type { CallerContext } from './commands/types.ts';
 import { forceForgetKeyPath } from './forgetAdvice.ts';
@@ -14,7 +14,7 @@ export async function stepsToShow(
   status: Status,
   isVerbose = false,
 ): Promise<readonly RecoveryStatus[]> {
-  return stepsIn(caller.io.env, await chooseSteps(caller, status, isVerbose));
+  return adaptStepsToEnv(caller.io.env, await chooseSteps(caller, status, isVerbose));
 }
 
 async function chooseSteps(

@@ -1,7 +1,7 @@
 /** Maps the agent's open set of error codes to the closed set of `IpamErrorCode`. */
 import { type Result, refuse } from '@hedgerow/core';
 import type { IpamErrorCode, IpamResult } from '../contract/ipam.ts';
-import { inCalls } from '../wording/inCalls.ts';
+import { rewordForLibrary } from '../wording/inCalls.ts';
 
 /** Each public code, with the other codes of the agent that it stands for. */
 export const errorCodes: Readonly<Record<IpamErrorCode, readonly string[]>> = {
@@ -52,7 +52,8 @@ export function withPublicCode<T>(
   if (result.ok) return result;
   const cause = result.error.code;
   const code = publicCodeOf(cause) ?? fallback;
-  const message = code === 'unverified' ? unverifiedMessage : inCalls(result.error.message);
+  const message =
+    code === 'unverified' ? unverifiedMessage : rewordForLibrary(result.error.message);
   return { ok: false, error: { ...result.error, code, message, ...(code !== cause && { cause }) } };
 }
 

@@ -34,7 +34,7 @@ export function alarmSummary(
     adviceFor('alarm', code) ?? {};
   const more = others.length === 0 ? '' : ` (and ${others.length} more in \`hedgerow status\`)`;
   const risk = riskOf('alarm', { code });
-  const ending = `${more}.${risk === undefined ? '' : ` Risk: ${risk}`} See ${runbook}`;
-  const opening = `${title}: ${printable(first?.message ?? '')}`;
-  return opening.slice(0, maxLength - ending.length) + ending;
+  const suffix = `${more}.${risk === undefined ? '' : ` Risk: ${risk}`} See ${runbook}`;
+  const headline = `${title}: ${printable(first?.message ?? '')}`;
+  return headline.slice(0, maxLength - suffix.length) + suffix;
 }

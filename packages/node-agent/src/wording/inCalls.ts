@@ -3,14 +3,15 @@
  * other members write some of the messages, and cannot know who reads them.
  */
 
-const openAnew = 'open an empty `stateDir` with `replicas` or `join`';
-const forced = 'call remove() with all lost replicas and `force`, and erase their volumes';
+const openEmptyAdvice = 'open an empty `stateDir` with `replicas` or `join`';
+const forceRemoveAdvice =
+  'call remove() with all lost replicas and `force`, and erase their volumes';
 
 /** Advice that differs for a replica, and its replacement. Releases up to 0.5.0 say "node" or "member" for "host". */
-const sentences: readonly (readonly [RegExp, string])[] = [
+const sentenceRewrites: readonly (readonly [RegExp, string])[] = [
   [
     /Stop (?:its|the) containers[^.`]*, then run `hedgerow rejoin TOKEN`/g,
-    `Close this replica, move its state directory away and ${openAnew}`,
+    `Close this replica, move its state directory away and ${openEmptyAdvice}`,
   ],
   [
     /Get a new token from a (?:host|member)\. If this (?:host|node)[^.]*"hedgerow key renew TOKEN", and start it again/g,
@@ -30,7 +31,7 @@ const sentences: readonly (readonly [RegExp, string])[] = [
   [/Run "hedgerow doctor" on that host/g, 'Check the network to that host'],
   [
     /Run "hedgerow leave" before stopping it, then "hedgerow join"/g,
-    `Call remove() with its own id before you close it, then ${openAnew}`,
+    `Call remove() with its own id before you close it, then ${openEmptyAdvice}`,
   ],
   [/with `unsafe`; `hedgerow doctor` prints it/g, 'with `force`'],
   [/forget it (with|without) `unsafe`/g, 'call remove() $1 `force`'],
@@ -40,7 +41,7 @@ const sentences: readonly (readonly [RegExp, string])[] = [
 ];
 
 /** The action for each command. The first match applies. */
-const actions: readonly (readonly [RegExp, string])[] = [
+const commandRewrites: readonly (readonly [RegExp, string])[] = [
   [/^(?:status|doctor).*/, 'call agent.status()'],
   [/^member ls$/, 'call agent.members()'],
   [/^pool ls$/, 'call agent.pools()'],
@@ -58,12 +59,12 @@ const actions: readonly (readonly [RegExp, string])[] = [
   [/^addr ls$/, 'call list()'],
   [/^addr show.*/, 'call agent.pools()'],
   [/^addr rm.*/, 'call release(name)'],
-  [/^forget .*--unsafe.*/, forced],
+  [/^forget .*--unsafe.*/, forceRemoveAdvice],
   [/^forget (\S+)$/, "call remove('$1')"],
   [/^(?:forget|leave)$/, 'call remove(id)'],
   [/^token create$/, 'call invite()'],
-  [/^join TOKEN$/, openAnew],
-  [/^rejoin TOKEN$/, `move the state directory away and ${openAnew}`],
+  [/^join TOKEN$/, openEmptyAdvice],
+  [/^rejoin TOKEN$/, `move the state directory away and ${openEmptyAdvice}`],
   [/^init$/, 'open an empty `stateDir` with `create`'],
   [/^confirm-disk$/, 'open this `stateDir` once with `adopt: true`'],
 ];
@@ -71,11 +72,11 @@ const actions: readonly (readonly [RegExp, string])[] = [
 const quotedCommand = /(\b[Rr]un )?([`"])hedgerow ([^`"]+)\2(?! \(needs)/g;
 
 /** Rewrites a message. A command that has no call stays, with the option that it needs. */
-export function inCalls(message: string): string {
-  const reworded = sentences.reduce((text, [from, to]) => text.replace(from, to), message);
-  return reworded.replace(quotedCommand, (whole, verb: string | undefined, _, command: string) => {
-    const found = actions.find(([pattern]) => pattern.test(command));
-    if (found === undefined) return `${whole} (needs \`api: true\`)`;
+export function rewordForLibrary(message: string): string {
+  const reworded = sentenceRewrites.reduce((text, [from, to]) => text.replace(from, to), message);
+  return reworded.replace(quotedCommand, (match, verb: string | undefined, _, command: string) => {
+    const found = commandRewrites.find(([pattern]) => pattern.test(command));
+    if (found === undefined) return `${match} (needs \`api: true\`)`;
     const action = command.replace(...found);
     if (verb === undefined) return action.replace(/^call /, '');
     return verb === 'Run ' ? action.charAt(0).toUpperCase() + action.slice(1) : action;

@@ -6,11 +6,11 @@ import { waitingText } from './conditions.ts';
 type Entry = Status['waiting'][number];
 
 /** The waiting codes that keep a node from opening a block. */
-const blocking: ReadonlySet<string> = new Set(['start', 'quorum', 'storage', 'leaving']);
-const unusableRunDir: ReadonlySet<string | undefined> = new Set(['unwritable', 'unsafe']);
+const blockingCodes: ReadonlySet<string> = new Set(['start', 'quorum', 'storage', 'leaving']);
+const runDirFaults: ReadonlySet<string | undefined> = new Set(['unwritable', 'unsafe']);
 
 /** What the status does not say about a node. */
-interface Circumstances {
+interface NodeContext {
   /** True for a joining node that allocates from the blocks of an earlier start. */
   readonly servesUnconfirmed: boolean;
   readonly hasContainers: boolean;
@@ -22,27 +22,30 @@ interface Circumstances {
  */
 export function outagesOf(
   status: Status,
-  { servesUnconfirmed, hasContainers }: Circumstances,
+  { servesUnconfirmed, hasContainers }: NodeContext,
   maxLength: number,
 ): readonly NodeAlarm[] {
   // The standard CNI plugins turn on forwarding for the first container.
-  const unrouted = ['route', 'route-refused', ...(hasContainers ? ['forwarding'] : [])];
+  const noRouteCodes = ['route', 'route-refused', ...(hasContainers ? ['forwarding'] : [])];
   const causes = [
     ['no-allocation', whyNoAddress(status, servesUnconfirmed)],
-    ['no-route', status.waiting.find(({ code }) => unrouted.includes(code))],
+    ['no-route', status.waiting.find(({ code }) => noRouteCodes.includes(code))],
   ] as const;
   return causes.flatMap(([code, cause]) => {
     if (cause === undefined) return [];
     if (typeof cause === 'string') return { code, message: cause.slice(0, maxLength) };
     const risk = riskOf('waiting', cause);
-    const ending = risk === undefined ? '' : `. Risk: ${risk.replace(/\.$/, '')}`;
-    return { code, message: waitingText(cause).slice(0, maxLength - ending.length) + ending };
+    const riskSuffix = risk === undefined ? '' : `. Risk: ${risk.replace(/\.$/, '')}`;
+    return {
+      code,
+      message: waitingText(cause).slice(0, maxLength - riskSuffix.length) + riskSuffix,
+    };
   });
 }
 
 function whyNoAddress(status: Status, servesUnconfirmed: boolean): Entry | string | undefined {
   const { state, waiting, pools, hasOpenBlock, areBlocksExpired } = status;
-  const blocker = waiting.find(({ code }) => blocking.has(code));
+  const blocker = waiting.find(({ code }) => blockingCodes.has(code));
   const isServing = state === 'ready' || state === 'isolated' || servesUnconfirmed;
   if (!isServing || areBlocksExpired)
     return blocker ?? `the node is ${state}. Run \`hedgerow doctor\` there`;
@@ -52,6 +55,6 @@ function whyNoAddress(status: Status, servesUnconfirmed: boolean): Entry | strin
   return waiting.find(
     ({ code, cause, args }) =>
       (code === 'space' && args?.['free'] === 0) ||
-      (code === 'run-directory' && unusableRunDir.has(cause)),
+      (code === 'run-directory' && runDirFaults.has(cause)),
   );
 }

@@ -11,13 +11,13 @@ import {
   commandOf,
   keyLostText,
   maxAdvisedHosts,
-  namesakeNotes,
   type Roster,
+  sameNameNotes,
   uniqueNameOrId,
 } from './removals.ts';
 
 /** What the steps depend on, apart from the state of the cluster. */
-interface Reader {
+interface DisplayOptions {
   /** True if this host's state directory has the authority key. */
   readonly isKeyStored: boolean;
   readonly isVerbose?: boolean;
@@ -40,10 +40,10 @@ export const outageActions: ReadonlySet<string> = new Set([
 export function outageSteps(
   roster: Roster,
   removals: readonly RemovalStep[],
-  reader: Reader,
+  options: DisplayOptions,
 ): readonly RecoveryStatus[] {
   const { recovery: plan = [] } = roster.status;
-  const removal = removalStep(roster, removals, reader);
+  const removal = removalStep(roster, removals, options);
   if (removal === undefined) return plan;
   const start = startStep(roster);
   // A host that misses several others is likely to be the one that is cut off, so it needs the plan's checks.
@@ -53,7 +53,7 @@ export function outageSteps(
   const isCovered = plan.every(({ members }) =>
     members.every((id) => removal.members.includes(id)),
   );
-  if (plan.length === 0 || (isCovered && !reader.isVerbose && !needsChecks))
+  if (plan.length === 0 || (isCovered && !options.isVerbose && !needsChecks))
     return [start, removal];
   return plan.some(({ commands }) => commands.length > 0) ? plan : [...plan, removal];
 }
@@ -80,81 +80,81 @@ export function outageRoster(status: Status, all: readonly MemberReport[]): Rost
   return { status, members, unreachable };
 }
 
-function hostsOf({ members, unreachable }: Roster): string {
+function unreachableHostsText({ members, unreachable }: Roster): string {
   return formatList(unreachable.map(({ member }) => uniqueNameOrId(members, member)));
 }
 
 function startStep(roster: Roster): RecoveryStatus {
-  const notes = namesakeNotes(roster);
+  const notes = sameNameNotes(roster);
   const start = notes.length === 0 ? 'Start' : `${notes.join(' ')} Otherwise start`;
   return {
     action: 'reconnect',
     members: roster.unreachable.map(({ member }) => member),
-    summary: `${start} ${hostsOf(roster)}, or repair the network. The hosts then reconnect automatically.`,
+    summary: `${start} ${unreachableHostsText(roster)}, or repair the network. The hosts then reconnect automatically.`,
     commands: [],
   };
 }
 
-const keyFile = ' FILE is your saved copy of authority.key, from the first host.';
+const keyFileHint = ' FILE is your saved copy of authority.key, from the first host.';
 
 /** The step that removes the missing hosts. Undefined unless one kind of `forget` removes exactly those. */
 function removalStep(
   roster: Roster,
   removals: readonly RemovalStep[],
-  { isKeyStored, locate }: Reader,
+  { isKeyStored, locate }: DisplayOptions,
 ): RecoveryStatus | undefined {
   const ids = roster.unreachable.map(({ member }) => member);
-  const plain = removals.filter(({ action }) => action === 'forget');
-  const advised = plain.length > 0 ? plain : removals;
+  const plainForgets = removals.filter(({ action }) => action === 'forget');
+  const advised = plainForgets.length > 0 ? plainForgets : removals;
   const [first] = advised;
   if (first === undefined) return undefined;
   const members = advised.flatMap((step) => step.members);
   if (members.toSorted().join() !== ids.toSorted().join()) return undefined;
   const commands = advised.map((step) => commandOf(step, isKeyStored));
-  const isOne = ids.length === 1;
-  const subject = isOne ? hostsOf(roster) : 'a host';
+  const isSingleHost = ids.length === 1;
+  const subject = isSingleHost ? unreachableHostsText(roster) : 'a host';
   const risk = `If ${subject} still runs, two containers can get the same address.`;
-  if (plain.length > 0) {
-    const place = first.runOn === undefined ? '' : ` Run this on ${first.runOn}.`;
+  if (plainForgets.length > 0) {
+    const runOnText = first.runOn === undefined ? '' : ` Run this on ${first.runOn}.`;
     return {
       action: 'forget',
       members: ids,
-      summary: `Only if ${subject} is permanently off, remove it.${place}${first.needsKey ? keyFile : ''}`,
+      summary: `Only if ${subject} is permanently off, remove it.${runOnText}${first.needsKey ? keyFileHint : ''}`,
       risk: `${risk} Power it off first.`,
       commands,
     };
   }
-  const condition = isOne
+  const condition = isSingleHost
     ? `Only if ${subject} is permanently off, remove it.`
     : `Only if all of ${formatList(first.names, maxAdvisedHosts)} are permanently off, remove them together.`;
-  const key = isKeyStored ? '' : keyFile;
-  const withoutKey = isOne && !isKeyStored ? ` ${keyLostText(locate)}` : '';
+  const key = isKeyStored ? '' : keyFileHint;
+  const keyLostAdvice = isSingleHost && !isKeyStored ? ` ${keyLostText(locate)}` : '';
   return {
     action: 'force-forget',
     members: ids,
-    summary: `${condition}${key}${withoutKey}`,
+    summary: `${condition}${key}${keyLostAdvice}`,
     risk: `This cannot be undone. ${risk} Check on that machine, because this host may be the one that is cut off.`,
     commands,
   };
 }
 
 /** A deleted Node cannot be started, and only the manager knows which Nodes exist. */
-const unlessDeleted =
+const deletedNodeHint =
   'If the Node was deleted, skip these steps: after about 90 s, `kubectl events --types Warning --namespace default` shows whether it needs a command. Otherwise:';
 
 /** Adapts the steps to Kubernetes, if this is the environment of a pod. */
-export function stepsIn(
+export function adaptStepsToEnv(
   env: Readonly<Record<string, string | undefined>>,
   steps: readonly RecoveryStatus[],
 ): readonly RecoveryStatus[] {
   if (!env['KUBERNETES_SERVICE_HOST']) return steps;
   return steps.map((step) =>
-    step.action === 'reconnect' ? { ...step, summary: `${unlessDeleted} ${step.summary}` } : step,
+    step.action === 'reconnect' ? { ...step, summary: `${deletedNodeHint} ${step.summary}` } : step,
   );
 }
 
 /** Follows the steps that `harmlessSteps` returns. */
-export const furtherSteps =
+export const furtherStepsHint =
   'If that fails, read all recovery steps and their risks: hedgerow status --verbose';
 
 /**

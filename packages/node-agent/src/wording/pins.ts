@@ -13,11 +13,11 @@ export function pinAdvice({
 }: PinStatus): Readonly<Record<'cause' | 'remedy' | 'risk', string>> {
   const prefixes = blocks.map(({ prefix }) => prefix);
   // A replacement can have the same name, and may be the host that prints this.
-  const who = name
+  const hostText = name
     ? `An earlier host named ${name} (${shortId(member)})`
     : `The host ${shortId(member)}`;
   return {
-    cause: `${who} was forgotten, and these addresses stay unused in case it boots again: ${formatList(prefixes, maxListed)}`,
+    cause: `${hostText} was forgotten, and these addresses stay unused in case it boots again: ${formatList(prefixes, maxListed)}`,
     remedy: 'If its disk will never boot again, reuse them with:',
     risk: 'If it boots after that, two containers can get the same address.',
   };

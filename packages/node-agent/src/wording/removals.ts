@@ -48,19 +48,19 @@ export function removalSentence(
   if (lost.length > 1) return 'If they run or are permanently off, run `hedgerow doctor`';
   if (step?.members.join() !== lost.join())
     return 'If it runs or is permanently off, run `hedgerow doctor`';
-  const place = step.runOn === undefined ? '' : ` on ${step.runOn}`;
-  return `If it is permanently off, run \`${commandOf(step, isKeyStored)}\`${place}; forgetting a running host duplicates addresses`;
+  const runOnText = step.runOn === undefined ? '' : ` on ${step.runOn}`;
+  return `If it is permanently off, run \`${commandOf(step, isKeyStored)}\`${runOnText}; forgetting a running host duplicates addresses`;
 }
 
 /** The member's name if no other of these members has it, and otherwise its id. */
 export function uniqueNameOrId(members: readonly MemberReport[], member: string): string {
   const name = members.find((each) => each.member === member)?.name;
-  const isShared = members.some((each) => each.name === name && each.member !== member);
-  return isShared ? member : shellSafeName(name, member);
+  const isNameShared = members.some((each) => each.name === name && each.member !== member);
+  return isNameShared ? member : shellSafeName(name, member);
 }
 
 /** Explains each unreachable member whose name a running one has, so that the operator does not try to start it. */
-export function namesakeNotes({ members, unreachable }: Roster): readonly string[] {
+export function sameNameNotes({ members, unreachable }: Roster): readonly string[] {
   const running = members.filter((each) => !unreachable.includes(each));
   return unreachable
     .filter(({ name }) => name !== '' && running.some((each) => each.name === name))

@@ -13,7 +13,7 @@ export type Host = Pick<MemberReport, 'member' | 'name' | 'dial'>;
 export function withHostLines(entries: readonly Entry[], nodes: readonly Host[]): readonly Entry[] {
   const targets = new Set(entries.filter(isUnanswered).map(targetOf));
   const hosts = nodes.filter(({ member }) => targets.has(member));
-  const addresses = new Set(hosts.flatMap(({ dial = [] }) => dial.map(withoutId)));
+  const addresses = new Set(hosts.flatMap(({ dial = [] }) => dial.map(withoutPeerId)));
   return entries.flatMap((entry) => {
     if (!isUnanswered(entry)) return entry;
     // With a single missing host, it is far more likely that the host is off than that all addresses have changed.
@@ -48,6 +48,6 @@ function targetOf({ args }: Entry): string {
   return String(args?.['target']);
 }
 
-function withoutId(multiaddr: string): string {
+function withoutPeerId(multiaddr: string): string {
   return multiaddr.replace(/\/p2p\/\w+$/, '');
 }

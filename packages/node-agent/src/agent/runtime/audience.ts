@@ -3,7 +3,7 @@ import type { Alarm } from '@hedgerow/core/cluster';
 import { adviceForUp } from '@hedgerow/core/internal/diagnostics';
 import type { AgentOptions } from '../../contract/agent.ts';
 import type { RecoveryStatus, Status, StatusAdvice } from '../../contract/status.ts';
-import { inCalls } from '../../wording/inCalls.ts';
+import { rewordForLibrary } from '../../wording/inCalls.ts';
 
 interface AdviceTexts {
   readonly status: string;
@@ -58,7 +58,7 @@ export function adviceTexts(options: AgentOptions | undefined): AdviceTexts {
 
 /** Phrases a message for the user of this agent. */
 export function rewordMessage(options: AgentOptions | undefined, message: string): string {
-  return adviceTexts(options) === libraryAdvice ? inCalls(message) : message;
+  return adviceTexts(options) === libraryAdvice ? rewordForLibrary(message) : message;
 }
 
 /** Phrases an alarm for the user of this agent. */
@@ -72,15 +72,15 @@ export function rewordStatus(options: AgentOptions, status: Status): Status {
   if (adviceTexts(options) === cliAdvice || options.api) return status;
   const { alarms, waiting, notices, warnings, recovery } = status;
   const withSteps = <T extends StatusAdvice>(each: T): T =>
-    each.steps ? { ...each, steps: each.steps.map(inCalls) } : each;
+    each.steps ? { ...each, steps: each.steps.map(rewordForLibrary) } : each;
   return {
     ...status,
     alarms: alarms.map(withSteps),
     waiting: waiting.map(withSteps),
-    ...(warnings && { warnings: warnings.map(inCalls) }),
+    ...(warnings && { warnings: warnings.map(rewordForLibrary) }),
     ...(notices && {
       notices: notices.map((each) =>
-        each.remedy ? { ...each, remedy: inCalls(each.remedy) } : each,
+        each.remedy ? { ...each, remedy: rewordForLibrary(each.remedy) } : each,
       ),
     }),
     ...(recovery && { recovery: recovery.map(recoveryForLibrary) }),
@@ -90,5 +90,5 @@ export function rewordStatus(options: AgentOptions, status: Status): Status {
 /** Moves the step's commands into its summary, because `commands` is for a shell. */
 function recoveryForLibrary(step: RecoveryStatus): RecoveryStatus {
   const sentences = [step.summary, ...step.commands.map((command) => `Run \`${command}\`.`)];
-  return { ...step, summary: inCalls(sentences.join(' ')), commands: [] };
+  return { ...step, summary: rewordForLibrary(sentences.join(' ')), commands: [] };
 }

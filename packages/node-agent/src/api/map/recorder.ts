@@ -5,7 +5,7 @@
 import type { MemberId } from '@hedgerow/core/crypto';
 import type { MemberReport } from '../../contract/members.ts';
 import type { RecoveryStatus, Status } from '../../contract/status.ts';
-import { outageRoster, outageSteps, stepsIn } from '../../wording/outageSteps.ts';
+import { adaptStepsToEnv, outageRoster, outageSteps } from '../../wording/outageSteps.ts';
 import { advisedSteps } from '../../wording/removals.ts';
 import type { AgentHandle } from '../handle.ts';
 import { diffSnapshots, History } from './history.ts';
@@ -131,7 +131,7 @@ export class Recorder {
   #status(): Omit<Snapshot, 'pools' | 'pieces'> {
     const status = this.#agent.status();
     const members = this.#agent.members();
-    const recovery = stepsIn(process.env, this.#recoverySteps(status, members));
+    const recovery = adaptStepsToEnv(process.env, this.#recoverySteps(status, members));
     return statusTables({ ...status, recovery }, members, Date.now());
   }
 

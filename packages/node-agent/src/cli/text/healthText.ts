@@ -6,7 +6,7 @@ import { nextCommand, riskOf, warningText } from '@hedgerow/core/internal/diagno
 import { type Notice, noticesOf } from '../../contract/notices.ts';
 import type { NodeReport, RecoveryStatus, Status, StatusAdvice } from '../../contract/status.ts';
 import { explainWaiting, waitingText } from '../../wording/conditions.ts';
-import { furtherSteps, harmlessSteps } from '../../wording/outageSteps.ts';
+import { furtherStepsHint, harmlessSteps } from '../../wording/outageSteps.ts';
 import { isRoutine } from '../leaveProgress.ts';
 import { colourByTone, type Tone } from './terminal.ts';
 
@@ -72,7 +72,7 @@ function nextStepLines(
   causes: Status['waiting'],
 ): readonly string[] {
   const harmless = harmlessSteps(recovery);
-  if (harmless !== undefined) return [...recoveryLines(harmless), `  ${furtherSteps}`];
+  if (harmless !== undefined) return [...recoveryLines(harmless), `  ${furtherStepsHint}`];
   // Add no general advice to a recovery plan or an alarm, which have their own steps.
   if (recovery.length > 0 || alarms.length > 0) return recoveryLines(recovery);
   const [command] = causes.filter(isFault).flatMap((each) => nextCommand(each) ?? []);

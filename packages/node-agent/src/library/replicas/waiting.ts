@@ -1,7 +1,7 @@
 /** Repeats a step of the opening, and tells the operator what it waits for. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type Result, refuse } from '@hedgerow/core';
-import { inCalls } from '../../wording/inCalls.ts';
+import { rewordForLibrary } from '../../wording/inCalls.ts';
 import { termsFor } from '../terms.ts';
 import type { LocalReplica } from './self.ts';
 
@@ -23,7 +23,7 @@ export async function retryUntilDone<T>(
     const outcome = await attempt();
     if (typeof outcome !== 'string') return outcome;
     if (signal.aborted) break;
-    const reason = inCalls(outcome);
+    const reason = rewordForLibrary(outcome);
     if (reason !== lastReason) log.info({}, `waiting for the listed replicas: ${reason}`);
     lastReason = reason;
     if (

@@ -2,7 +2,7 @@
 import { isCausedByOutage } from '../../../support/outage.ts';
 import { formatList, nameOrId } from '../../../support/text.ts';
 import { outageActions } from '../../../wording/outageSteps.ts';
-import { commandOf, namesakeNotes } from '../../../wording/removals.ts';
+import { commandOf, sameNameNotes } from '../../../wording/removals.ts';
 import type { Diagnosis } from '../../doctor/diagnose.ts';
 import type { Diagnosed } from '../../doctor/findings.ts';
 import { keyLostAdvice, keyNeededAdvice, storedKeyPath } from '../../forgetAdvice.ts';
@@ -24,7 +24,7 @@ export async function lostHostAdvice(
   const isForced = steps.some(({ action }) => action === 'force-forget');
   const lines = [
     `\nNo answer from ${formatList(unreachable.map(nameOrId))}. A host that will return needs no command. If it is on, run "hedgerow doctor".`,
-    ...namesakeNotes(roster),
+    ...sameNameNotes(roster),
     ...(isForced && !isKeyStored ? [keyNeededAdvice, keyLostAdvice()] : []),
     `To replace a dead host, make sure that it stays off, or its addresses can be duplicated. Then run ${place}:`,
     ...commands.map((command) => `  ${command}`),
