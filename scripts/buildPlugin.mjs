@@ -14,7 +14,7 @@ import { filesBelow, fingerprint, whenChanged } from './setup/fingerprint.mjs';
 import { dist } from './setup/paths.mjs';
 import { Failure, log, step } from './setup/progress.mjs';
 
-const work = join(dist, '.plugin');
+const workDir = join(dist, '.plugin');
 /** Each with its entry, and what it is called with to see whether it runs. */
 const PROGRAMS = [
   {
@@ -43,7 +43,7 @@ const SOURCES = [
 ];
 
 const onNode = process.argv.includes('--node');
-for (const directory of [work, join(dist, 'bin'), join(dist, 'lib')])
+for (const directory of [workDir, join(dist, 'bin'), join(dist, 'lib')])
   mkdirSync(directory, { recursive: true });
 
 const stamp = join(dist, '.stamps', 'plugin');
@@ -53,19 +53,19 @@ await whenChanged(
   {
     stamp,
     print: fingerprint(filesBelow(SOURCES), buildSettings),
-    outputs: [...PROGRAMS.map(({ name }) => placeOf(name)), PLUGIN_PACKAGES],
+    outputs: [...PROGRAMS.map(({ name }) => outputPath(name)), PLUGIN_PACKAGES],
   },
-  () => step('building the plugin', () => (onNode ? makeScripts() : makeEither())),
+  () => step('building the plugin', () => (onNode ? makeScripts() : buildWithFallback())),
 );
 if (process.argv.includes('--arm64')) await step('building the plugin for arm64', makeArm64);
 // What was missing may be there the next time.
 if (!builtAsRequested) rmSync(stamp, { force: true });
 
-function placeOf(name) {
+function outputPath(name) {
   return join(dist, 'bin', name);
 }
 
-async function makeEither() {
+async function buildWithFallback() {
   try {
     const quickjs = await findQuickJs();
     const bytes = await makeExecutables(quickjs, '', []);
@@ -88,15 +88,15 @@ async function makeArm64() {
 }
 
 /** `runner` runs them here: nothing, an emulator, or undefined when there is none. Gives the size of all bundles. */
-async function makeExecutables(quickjs, ending, runner) {
+async function makeExecutables(quickjs, suffix, runner) {
   let bytes = 0;
   for (const program of PROGRAMS) {
-    const bundle = join(work, `${program.name}.js`);
+    const bundle = join(workDir, `${program.name}.js`);
     bytes += await bundleProgram('quickjs', program, bundle);
-    const made = join(work, `${program.name}${ending}`);
-    await compile(quickjs, bundle, made, runner);
-    if (runner !== undefined) tryOut(program, made, runner);
-    renameSync(made, placeOf(`${program.name}${ending}`));
+    const builtPath = join(workDir, `${program.name}${suffix}`);
+    await compile(quickjs, bundle, builtPath, runner);
+    if (runner !== undefined) smokeTest(program, builtPath, runner);
+    renameSync(builtPath, outputPath(`${program.name}${suffix}`));
   }
   return bytes;
 }
@@ -106,7 +106,7 @@ async function makeScripts() {
     const { name } = program;
     const script = join(dist, 'lib', `${name}.mjs`);
     await bundleProgram('node', program, script);
-    const made = join(work, `${name}.sh`);
+    const builtPath = join(workDir, `${name}.sh`);
     const quoted = (text) => `'${text.replaceAll("'", "'\\''")}'`;
     const lines = [
       '#!/bin/sh',
@@ -114,15 +114,15 @@ async function makeScripts() {
       'unset NODE_OPTIONS NODE_PATH',
       `exec ${quoted(process.execPath)} ${quoted(script)} "$@"`,
     ];
-    writeFileSync(made, `${lines.join('\n')}\n`);
-    chmodSync(made, 0o755);
-    tryOut(program, made);
-    renameSync(made, placeOf(name));
+    writeFileSync(builtPath, `${lines.join('\n')}\n`);
+    chmodSync(builtPath, 0o755);
+    smokeTest(program, builtPath);
+    renameSync(builtPath, outputPath(name));
   }
 }
 
 /** A program that cannot even tell its version is not put in place. */
-function tryOut({ trial }, path, runner = []) {
+function smokeTest({ trial }, path, runner = []) {
   const { input, env } = trial;
   const options = { input, env, timeout: 20_000, encoding: 'utf8' };
   let answer = '';

@@ -6,9 +6,9 @@ import { build, buildForDemo, buildLibraries, checkTypes } from './build/build.m
 import { checkSystem, selectedContents } from './checkSystem.mjs';
 import { undoGlobalLink } from './setup/globalLink.mjs';
 import { root } from './setup/paths.mjs';
-import { Failure, loud } from './setup/progress.mjs';
+import { Failure, runAttached } from './setup/progress.mjs';
 import { setUp, setUpTool } from './setup/setUp.mjs';
-import { BY_NAME, WHOLE } from './test/expectations.mjs';
+import { CHECK_FILES, CHECK_TITLES } from './test/expectations.mjs';
 import { runTests } from './test/runTests.mjs';
 
 /** Programs of the tree that run on the build. */
@@ -67,8 +67,8 @@ export async function runTask(name, args) {
   return task(await setUp(), args);
 }
 
-function taskOf(program, how) {
-  return program && ((tools, args) => how(tools, program, args));
+function taskOf(program, runner) {
+  return program && ((tools, args) => runner(tools, program, args));
 }
 
 /**
@@ -80,7 +80,7 @@ async function installHook(tools) {
   const folder = 'tools/hooks';
   await setUpTool(tools, folder);
   const lefthook = join(root, folder, 'node_modules', '.bin', 'lefthook');
-  await loud(lefthook, ['install'], { cwd: root, env: tools.env });
+  await runAttached(lefthook, ['install'], { cwd: root, env: tools.env });
   return 0;
 }
 
@@ -111,24 +111,25 @@ async function typecheck({ env }) {
 
 /** Two lists of commands of about the same duration run side by side. */
 async function check(tools) {
-  const source = await typecheck(tools);
+  const typecheckCode = await typecheck(tools);
   const vitest = (...args) => ['vitest', ['run', '--reporter=minimal', '--maxWorkers=1', ...args]];
   const otherCodes = await Promise.all([
-    runAll(tools.env, [vitest(...WHOLE)]),
+    runAll(tools.env, [vitest(...CHECK_FILES)]),
     runAll(tools.env, [
-      vitest(...Object.keys(BY_NAME), '-t', Object.values(BY_NAME).join('|')),
+      vitest(...Object.keys(CHECK_TITLES), '-t', Object.values(CHECK_TITLES).join('|')),
       LINT,
       ['tsc', []],
       ['knip', ['--no-progress']],
     ]),
   ]);
-  return firstFailure([source, ...otherCodes]);
+  return firstFailure([typecheckCode, ...otherCodes]);
 }
 
 /** Runs every command, also after one has failed. */
 async function runAll(env, commands) {
   const codes = [];
-  for (const [command, args] of commands) codes.push(await loud(command, args, { cwd: root, env }));
+  for (const [command, args] of commands)
+    codes.push(await runAttached(command, args, { cwd: root, env }));
   return firstFailure(codes);
 }
 
@@ -165,8 +166,11 @@ async function runTool(tools, program, args) {
 
 /** Node runs TypeScript by itself, but before 22.18 only when asked. */
 function run(tools, program, args) {
-  const isUnasked = tools.node !== process.execPath || process.features.typescript;
-  const flags = isUnasked ? [] : ['--experimental-strip-types'];
+  const stripsTypes = tools.node !== process.execPath || process.features.typescript;
+  const flags = stripsTypes ? [] : ['--experimental-strip-types'];
   flags.push('--disable-warning=ExperimentalWarning', '--conditions=hedgerow-source');
-  return loud(tools.node, [...flags, join(root, program), ...args], { cwd: root, env: tools.env });
+  return runAttached(tools.node, [...flags, join(root, program), ...args], {
+    cwd: root,
+    env: tools.env,
+  });
 }

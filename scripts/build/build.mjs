@@ -5,7 +5,7 @@ import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { filesBelow, fingerprint, whenChanged } from '../setup/fingerprint.mjs';
 import { dist, root } from '../setup/paths.mjs';
-import { Failure, log, loud, quiet, step } from '../setup/progress.mjs';
+import { Failure, log, runAttached, runQuietly, step } from '../setup/progress.mjs';
 import { buildMetadata, stampCompiledPlugin } from './buildVersion.mjs';
 import { AGENT_PACKAGES } from './bundledPackages.mjs';
 import { PROGRAM_FILES, writeLauncher } from './launcher.mjs';
@@ -54,7 +54,8 @@ export async function checkTypes(env) {
     print: fingerprint(filesBelow([...CONFIG, ...PACKAGES])),
     outputs: PACKAGES.map((path) => join(root, path, 'dist')),
   };
-  const compile = () => quiet('tsc', ['-b', ...PACKAGES, '--pretty', 'false'], { cwd: root, env });
+  const compile = () =>
+    runQuietly('tsc', ['-b', ...PACKAGES, '--pretty', 'false'], { cwd: root, env });
   await whenChanged(inputs, () => step('compiling the packages', compile));
 }
 
@@ -67,8 +68,8 @@ async function bundleLibrary(node, env) {
     outputs: [folder],
   };
   const script = join(root, 'scripts', 'build', 'bundleLibrary.mjs');
-  const make = () => quiet(node, [script, folder], { cwd: root, env });
-  await whenChanged(inputs, () => step('bundling the library', make));
+  const bundle = () => runQuietly(node, [script, folder], { cwd: root, env });
+  await whenChanged(inputs, () => step('bundling the library', bundle));
 }
 
 async function bundleAgent(node, env) {
@@ -82,23 +83,23 @@ async function bundleAgent(node, env) {
   };
   const launcher = join(dist, 'bin', 'hedgerow');
   writeLauncher(launcher, node);
-  const make = async () => {
-    await quiet(node, [script, join(dist, 'lib')], { cwd: root, env });
-    await keepCompiled(launcher, env);
+  const bundle = async () => {
+    await runQuietly(node, [script, join(dist, 'lib')], { cwd: root, env });
+    await warmCodeCache(launcher, env);
   };
-  await whenChanged(inputs, () => step('bundling the agent', make));
+  await whenChanged(inputs, () => step('bundling the agent', bundle));
 }
 
 /** Makes the code cache from which each command's first run starts (see start.mjs). */
-async function keepCompiled(launcher, env) {
+async function warmCodeCache(launcher, env) {
   rmSync(join(dist, 'lib', 'cache'), { recursive: true, force: true });
-  await quiet(launcher, ['--version'], { cwd: root, env });
+  await runQuietly(launcher, ['--version'], { cwd: root, env });
 }
 
 /** The plugin's script decides what has to be done again, as it depends on the machine's tools, and says what it does. */
 async function buildPlugin(node, env, args) {
   const script = join(root, 'scripts', 'buildPlugin.mjs');
   if (!existsSync(script)) return log('no plugin yet');
-  const code = await loud(node, [script, ...args], { cwd: root, env });
+  const code = await runAttached(node, [script, ...args], { cwd: root, env });
   if (code !== 0) throw new Failure('The plugin was not built; the reason is above.');
 }

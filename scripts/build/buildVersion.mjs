@@ -6,7 +6,7 @@ import { basename, join } from 'node:path';
 import { filesBelow, fingerprint } from '../setup/fingerprint.mjs';
 import { root } from '../setup/paths.mjs';
 
-const RELEASED = join(root, 'scripts/release/sources.sha256');
+const RELEASED_HASH_FILE = join(root, 'scripts/release/sources.sha256');
 
 /** One list for agent and plugin, because `hedgerow doctor` expects them to have the same version. */
 const SOURCES = [
@@ -28,18 +28,19 @@ function sourcesHash() {
 
 /** Declares the sources, as they are now, to be those of a release. */
 export function recordReleasedSources() {
-  writeFileSync(RELEASED, `${sourcesHash()}\n`);
+  writeFileSync(RELEASED_HASH_FILE, `${sourcesHash()}\n`);
 }
 
 /** Empty for a release, otherwise like `+dev.5f3a9c1e`. It must stay short: peers accept a version of at most 32 characters. */
 export function buildMetadata() {
   const hash = sourcesHash();
-  const isRelease = existsSync(RELEASED) && readFileSync(RELEASED, 'utf8').trim() === hash;
+  const isRelease =
+    existsSync(RELEASED_HASH_FILE) && readFileSync(RELEASED_HASH_FILE, 'utf8').trim() === hash;
   return isRelease ? '' : `+dev.${hash.slice(0, 8)}`;
 }
 
 /** The text of a module that declares the version, with the metadata of this build in place of any other. */
-function stamped(path) {
+function readWithBuildVersion(path) {
   const constant = /^(export const version = '[\d.]+)[^']*/m;
   const text = readFileSync(path, 'utf8');
   if (!constant.test(text)) throw new Error(`${path} no longer declares the version.`);
@@ -51,13 +52,13 @@ export const withBuildVersion = {
   name: 'with build version',
   setup({ onLoad }) {
     const filter = /(node-agent.src.support.version|cni.src.contract.versions)\.ts$/;
-    onLoad({ filter }, ({ path }) => ({ contents: stamped(path), loader: 'ts' }));
+    onLoad({ filter }, ({ path }) => ({ contents: readWithBuildVersion(path), loader: 'ts' }));
   },
 };
 
 /** Does the same for `@hedgerow/cni`, whose program is the compiler's output and not a bundle. */
 export function stampCompiledPlugin() {
   const path = join(root, 'packages/cni/dist/contract/versions.js');
-  const text = stamped(path);
+  const text = readWithBuildVersion(path);
   if (text !== readFileSync(path, 'utf8')) writeFileSync(path, text);
 }

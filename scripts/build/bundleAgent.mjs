@@ -7,12 +7,12 @@ import { join } from 'node:path';
 import { build } from 'esbuild';
 import { root } from '../setup/paths.mjs';
 import { AGENT_PACKAGES, writePackages } from './bundledPackages.mjs';
-import { common } from './bundleOptions.mjs';
+import { commonOptions } from './bundleOptions.mjs';
 import { bundlePage } from './bundlePage.mjs';
 
 // A script whose value is one function, which start.mjs calls: V8 has no such code cache for modules. Dependencies written for
 // CommonJS call `require` for Node's own modules.
-const asFunction = {
+const functionWrapper = {
   banner: { js: '(async function (require, hedgerowMeta) { "use strict";' },
   footer: { js: '})' },
 };
@@ -23,22 +23,22 @@ const page = await bundlePage();
 const folder = join(root, 'packages', 'node-agent', 'src', 'cli');
 const bundle = join(lib, 'hedgerow.bundle.js');
 const { metafile } = await build({
-  ...common,
+  ...commonOptions,
   entryPoints: [join(folder, 'main.ts')],
   outfile: bundle,
-  ...asFunction,
+  ...functionWrapper,
   define: { HEDGEROW_PAGE: JSON.stringify(page.text), 'import.meta': 'hedgerowMeta' },
   supported: { 'dynamic-import': false },
   metafile: true,
 });
-writeFileSync(bundle, withoutModuleNames(inAscii(readFileSync(bundle, 'utf8'))));
+writeFileSync(bundle, withoutModuleNames(escapeNonAscii(readFileSync(bundle, 'utf8'))));
 copyFileSync(join(import.meta.dirname, 'start.mjs'), join(lib, 'hedgerow.mjs'));
 const driver = join(lib, 'hedgerow-docker.mjs');
-await build({ ...common, entryPoints: [join(folder, 'dockerMain.ts')], outfile: driver });
+await build({ ...commonOptions, entryPoints: [join(folder, 'dockerMain.ts')], outfile: driver });
 writePackages({ outputs: { ...metafile.outputs, ...page.metafile.outputs } }, AGENT_PACKAGES);
 
 /** esbuild leaves regular expressions unescaped. The loader reads one byte a character, which halves the memory of the source. */
-function inAscii(code) {
+function escapeNonAscii(code) {
   const escaped = (letter) => `\\u${letter.charCodeAt(0).toString(16).padStart(4, '0')}`;
   return code.replace(/[\x80-\uffff]/g, escaped);
 }

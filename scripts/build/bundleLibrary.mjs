@@ -7,7 +7,7 @@ import { join, resolve } from 'node:path';
 import { build } from 'esbuild';
 import { root } from '../setup/paths.mjs';
 import { writePackages } from './bundledPackages.mjs';
-import { common } from './bundleOptions.mjs';
+import { commonOptions } from './bundleOptions.mjs';
 import { bundledPackages, licenceTexts } from './licences.ts';
 
 const [outdir] = process.argv.slice(2);
@@ -26,10 +26,10 @@ const sharedResult = {
 };
 
 const options = {
-  ...common,
+  ...commonOptions,
   outdir,
   metafile: true,
-  plugins: [sharedResult, ...common.plugins],
+  plugins: [sharedResult, ...commonOptions.plugins],
   // Dependencies written for CommonJS call `require`. An old Node without `getBuiltinModule` must get as far as the version check.
   // They load only Node's own modules, so any base path works. `import.meta` is empty once a program bundles this as CommonJS.
   banner: {

@@ -6,7 +6,7 @@ import { root } from '../setup/paths.mjs';
 import { withBuildVersion } from './buildVersion.mjs';
 
 /** Messages of zod in fifty languages are a tenth of the bundle. Ours are English, and our own. */
-const oneLanguage = {
+const englishOnlyPlugin = {
   name: 'one language',
   setup({ onLoad }) {
     onLoad({ filter: /[/\\]zod[/\\]v4[/\\]locales[/\\]index\.js$/ }, () => ({
@@ -20,19 +20,19 @@ const oneLanguage = {
  * loads a WebSocket client of two megabytes. So each is fetched when a module that uses it is, and only the exports that
  * the bundle uses are read.
  */
-const builtinsWhenUsed = {
+const lazyBuiltinsPlugin = {
   name: 'builtins when used',
   setup({ onResolve, onLoad }) {
     onResolve({ filter: /^(node:.*|[a-z_/]+)$/ }, ({ kind, path }) =>
       kind === 'import-statement' && isBuiltin(path) ? { path, namespace: 'builtin' } : undefined,
     );
     onLoad({ filter: /.*/, namespace: 'builtin' }, ({ path }) => {
-      const fetched = `const all = /* @__PURE__ */ process.getBuiltinModule('${path}'); export default all;`;
+      const defaultExport = `const all = /* @__PURE__ */ process.getBuiltinModule('${path}'); export default all;`;
       const names = Object.keys(process.getBuiltinModule(path)).sort();
-      const named = names.map(
+      const namedExports = names.map(
         (name) => `export const ${name} = /* @__PURE__ */ Reflect.get(all, '${name}');`,
       );
-      return { contents: [fetched, ...named].join('\n') };
+      return { contents: [defaultExport, ...namedExports].join('\n') };
     });
   },
 };
@@ -53,7 +53,7 @@ const withNativeCrypto = {
 };
 
 /** Modules that take long to load and that most runs never use, with the exports that the bundle imports: objects, functions or classes. */
-const rarelyUsed = {
+const lazyExports = {
   '@noble/ciphers/chacha.js': ['chacha20', 'chacha20poly1305'],
   '@noble/curves/ed25519.js': ['ed25519', 'x25519'],
   '@noble/curves/secp256k1.js': ['secp256k1'],
@@ -69,25 +69,25 @@ function deferred(load) {
   });
 }
 
-const loadedAtFirstUse = {
+const lazyModulesPlugin = {
   name: 'loaded at first use',
   setup({ onResolve, onLoad }) {
     onResolve({ filter: /^(@noble\/c|yaml$)/ }, ({ kind, path, resolveDir }) =>
-      kind === 'import-statement' && path in rarelyUsed
+      kind === 'import-statement' && path in lazyExports
         ? { path, namespace: 'deferred', pluginData: resolveDir }
         : undefined,
     );
     onLoad({ filter: /.*/, namespace: 'deferred' }, ({ path, pluginData }) => {
-      const named = rarelyUsed[path].map(
+      const namedExports = lazyExports[path].map(
         (name) =>
           `export const ${name} = /* @__PURE__ */ deferred(() => require('${path}').${name});`,
       );
-      return { contents: [deferred, ...named].join('\n'), resolveDir: pluginData };
+      return { contents: [deferred, ...namedExports].join('\n'), resolveDir: pluginData };
     });
   },
 };
 
-export const common = {
+export const commonOptions = {
   bundle: true,
   platform: 'node',
   target: 'node22',
@@ -101,5 +101,11 @@ export const common = {
   minifySyntax: true,
   lineLimit: 160,
   logLevel: 'warning',
-  plugins: [oneLanguage, withNativeCrypto, loadedAtFirstUse, withBuildVersion, builtinsWhenUsed],
+  plugins: [
+    englishOnlyPlugin,
+    withNativeCrypto,
+    lazyModulesPlugin,
+    withBuildVersion,
+    lazyBuiltinsPlugin,
+  ],
 };

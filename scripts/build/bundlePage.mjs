@@ -24,11 +24,12 @@ export async function bundlePage() {
     metafile: true,
     logLevel: 'warning',
   });
-  const made = (ending) => outputFiles.find(({ path }) => path.endsWith(ending)).contents;
+  const outputContents = (extension) =>
+    outputFiles.find(({ path }) => path.endsWith(extension)).contents;
   const files = [
     ['', 'text/html; charset=utf-8', readFileSync(join(folder, 'index.html'))],
-    ['page.js', 'text/javascript; charset=utf-8', made('.js')],
-    ['page.css', 'text/css; charset=utf-8', made('.css')],
+    ['page.js', 'text/javascript; charset=utf-8', outputContents('.js')],
+    ['page.css', 'text/css; charset=utf-8', outputContents('.css')],
   ];
   const packed = files.map(([path, type, body]) => ({
     path,

@@ -9,28 +9,28 @@ export const PROGRAM_FILES = ['hedgerow.mjs', 'hedgerow.bundle.js', 'hedgerow-do
 
 /** Writes the launcher at `path`; replaces it in one step, and only when it says something new. */
 export function writeLauncher(path, node) {
-  const text = launcherText(nodeFrom(path, node));
+  const text = launcherText(nodePathExpression(path, node));
   if (existsSync(path) && readFileSync(path, 'utf8') === text) return;
   mkdirSync(dirname(path), { recursive: true });
-  const beside = `${path}.${process.pid}`;
-  writeFileSync(beside, text);
-  chmodSync(beside, 0o755);
-  renameSync(beside, path);
+  const tempPath = `${path}.${process.pid}`;
+  writeFileSync(tempPath, text);
+  chmodSync(tempPath, 0o755);
+  renameSync(tempPath, path);
 }
 
 /** A Node inside the tree is named relative to the launcher, so that the tree may be moved. */
-function nodeFrom(path, node) {
-  if (relative(root, node).startsWith('..')) return quoted(node);
-  return `"$here"/${quoted(relative(dirname(path), node))}`;
+function nodePathExpression(path, node) {
+  if (relative(root, node).startsWith('..')) return shellQuote(node);
+  return `"$here"/${shellQuote(relative(dirname(path), node))}`;
 }
 
 /** A word that sh takes as it is. */
-function quoted(text) {
+function shellQuote(text) {
   return `'${text.replaceAll("'", "'\\''")}'`;
 }
 
 /** Lines of sh that set `$here` to the script's real directory. Nothing but the shell is needed for that, save for links. */
-export const FIND_HERE = `self=$0
+export const FIND_SCRIPT_DIR = `self=$0
 case $self in */*) ;; *) self=./$self ;; esac
 while [ -L "$self" ]; do
   link=$(readlink "$self")
@@ -45,7 +45,7 @@ here=$(CDPATH= cd "\${self%/*}/" && pwd -P) || exit 1
 /** Where each launcher begins: `$here` is its real directory, `$program` the file to start. */
 export const LAUNCHER_START = `#!/bin/sh
 # Starts the Hedgerow agent and command line. Written by the build.
-${FIND_HERE}# The driver for Docker is a small file of its own: all the rest would take more memory than it does.
+${FIND_SCRIPT_DIR}# The driver for Docker is a small file of its own: all the rest would take more memory than it does.
 program=hedgerow
 [ "\${1-}" != docker ] || program=hedgerow-docker
 `;

@@ -4,10 +4,10 @@
 
 // biome-ignore lint/suspicious/noShadowRestrictedNames: esbuild replaces each global by the export of the same name.
 export const { Date, performance } = globalThis;
-export const setTimeout = guarded(globalThis.setTimeout);
-export const setInterval = guarded(globalThis.setInterval);
-export const setImmediate = guarded(globalThis.setImmediate);
-export const queueMicrotask = guarded(globalThis.queueMicrotask);
+export const setTimeout = catchCallbackErrors(globalThis.setTimeout);
+export const setInterval = catchCallbackErrors(globalThis.setInterval);
+export const setImmediate = catchCallbackErrors(globalThis.setImmediate);
+export const queueMicrotask = catchCallbackErrors(globalThis.queueMicrotask);
 export const { clearTimeout, clearInterval, clearImmediate } = globalThis;
 
 /** A loop can fail in every round, so a repeated exception is reported once. */
@@ -23,7 +23,7 @@ function warn(error) {
   );
 }
 
-function guarded(schedule) {
+function catchCallbackErrors(schedule) {
   return (callback, ...settings) => {
     function run(...args) {
       try {

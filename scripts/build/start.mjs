@@ -23,7 +23,7 @@ const isHelp = process.argv.includes('--help') || process.argv.includes('-h');
 const command = /^[a-z][a-z-]*$/.test(firstArgument) && !isHelp ? firstArgument : 'other';
 
 const filename = `${import.meta.dirname}/hedgerow.bundle.js`;
-let origin;
+let bundleChecksum;
 let isCached;
 if (command === 'agent') await tuneCompilers();
 const script = await compile();
@@ -45,10 +45,10 @@ function nextTurn() {
  * Once a flag has changed, V8 rejects the code cache of Node's own modules, so those that an agent needs are loaded first.
  */
 async function tuneCompilers() {
-  const needed = `assert child_process cluster crypto dns dns/promises fs/promises http os perf_hooks
+  const builtinNames = `assert child_process cluster crypto dns dns/promises fs/promises http os perf_hooks
     readline readline/promises timers/promises tty worker_threads`;
   await nextTurn();
-  for (const name of needed.split(/\s+/)) process.getBuiltinModule(name);
+  for (const name of builtinNames.split(/\s+/)) process.getBuiltinModule(name);
   void globalThis.crypto.subtle;
   const { setFlagsFromString } = process.getBuiltinModule('node:v8');
   setFlagsFromString('--no-turbofan --invocation-count-for-maglev=5000 --regexp-tier-up-ticks=100');
@@ -61,14 +61,14 @@ async function tuneCompilers() {
 async function compile() {
   const source = fs.readFileSync(filename);
   // V8 itself checks only its version, its flags and the length of the source.
-  origin = crc32(source, crc32(`${process.version} ${process.arch}`));
-  const own = readCache(command);
+  bundleChecksum = crc32(source, crc32(`${process.version} ${process.arch}`));
+  const commandCache = readCache(command);
   // Any cache of this bundle saves a command's first run the parsing of the whole file.
-  const cachedData = own ?? readCache('other');
+  const cachedData = commandCache ?? readCache('other');
   const text = source.toString('latin1');
   await nextTurn();
   const compiled = new Script(text, { filename, cachedData });
-  isCached = own !== undefined && !compiled.cachedDataRejected;
+  isCached = commandCache !== undefined && !compiled.cachedDataRejected;
   return compiled;
 }
 
@@ -85,7 +85,7 @@ function readCache(name) {
     if (!isPrivate(fs.fstatSync(file))) return undefined;
     const bytes = fs.readFileSync(file);
     const code = bytes.subarray(headerBytes);
-    return bytes.readUInt32LE() === crc32(code, origin) ? code : undefined;
+    return bytes.readUInt32LE() === crc32(code, bundleChecksum) ? code : undefined;
   } catch {
     return undefined;
   } finally {
@@ -103,20 +103,20 @@ function writeCache() {
   if (isCached) return;
   isCached = true;
   const path = `${folder}/${command}.v8`;
-  const draft = `${path}.${process.pid}`;
+  const tempPath = `${path}.${process.pid}`;
   try {
     makeFolder();
     if (!isPrivate(fs.statSync(folder))) return;
     // First, so that a read-only directory costs no serialization.
-    fs.writeFileSync(draft, '', { mode: 0o600 });
+    fs.writeFileSync(tempPath, '', { mode: 0o600 });
     try {
       const code = script.createCachedData();
       const checksum = Buffer.alloc(headerBytes);
-      checksum.writeUInt32LE(crc32(code, origin));
-      fs.writeFileSync(draft, Buffer.concat([checksum, code]));
-      fs.renameSync(draft, path);
+      checksum.writeUInt32LE(crc32(code, bundleChecksum));
+      fs.writeFileSync(tempPath, Buffer.concat([checksum, code]));
+      fs.renameSync(tempPath, path);
     } finally {
-      fs.rmSync(draft, { force: true });
+      fs.rmSync(tempPath, { force: true });
     }
   } catch {
     // A read-only file system or a full disk: the next start is slower, and otherwise the same.

@@ -58,17 +58,23 @@ export function createCluster(base: string, pools: readonly string[], cleanup: C
   return {
     nodes,
     async addNode(options) {
-      const made = describeNode(base, options);
+      const spec = describeNode(base, options);
       const first = nodes[0];
       if (first === undefined) {
         const poolArgs = pools.flatMap((pool) => ['--pool', pool]);
-        await command(made, ['init', ...poolArgs, '--state', made.place.stateDir, ...made.reach]);
+        await runHedgerow(spec, [
+          'init',
+          ...poolArgs,
+          '--state',
+          spec.place.stateDir,
+          ...spec.reach,
+        ]);
       } else {
         const tokenArgs = ['token', 'create', '--run', first.place.runDir];
-        const token = (await command(first, tokenArgs)).trim();
-        await command(made, ['join', token, '--state', made.place.stateDir]);
+        const token = (await runHedgerow(first, tokenArgs)).trim();
+        await runHedgerow(spec, ['join', token, '--state', spec.place.stateDir]);
       }
-      const node: Node = { ...made, agent: start(made) };
+      const node: Node = { ...spec, agent: start(spec) };
       nodes.push(node);
       cleanup.add(`agent ${options.name}`, () => node.agent.kill());
       await node.agent.untilReady();
@@ -97,7 +103,10 @@ function describeNode(base: string, options: NodeOptions): Omit<Node, 'agent'> {
 }
 
 /** Runs a `hedgerow` command where the node lives. */
-export async function command(node: Pick<Node, 'place'>, args: readonly string[]): Promise<string> {
+export async function runHedgerow(
+  node: Pick<Node, 'place'>,
+  args: readonly string[],
+): Promise<string> {
   const [program = hedgerow, ...rest] = [...(node.place.prefix ?? []), hedgerow, ...args];
   return (await mustRun(program, rest)).stdout;
 }
@@ -108,7 +117,7 @@ export function ipamInput({ place: { runDir } }: Node): Readonly<Record<string, 
 }
 
 /** Calls our plugin by itself, as a main plugin would. */
-export function ipam(node: Node, verb: 'ADD' | 'DEL', containerId: string): Promise<CniAnswer> {
+export function callIpam(node: Node, verb: 'ADD' | 'DEL', containerId: string): Promise<CniAnswer> {
   const config = ipamInput(node);
   const { prefix } = node.place;
   return callCni({ plugin, verb, config, containerId, ...(prefix ? { prefix } : {}) });

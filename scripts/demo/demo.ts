@@ -15,22 +15,22 @@ const usage = `Usage: npm run demo [-- --netns]
                    needs root, ip, ping, and the standard CNI plugins in /usr/lib/cni`;
 
 async function main(args: readonly string[]): Promise<number> {
-  const wrong = args.find((arg) => arg !== '--netns');
-  if (wrong !== undefined) {
+  const unknownArg = args.find((arg) => arg !== '--netns');
+  if (unknownArg !== undefined) {
     process.stderr.write(`${usage}\n`);
-    return wrong === '--help' ? 0 : 2;
+    return unknownArg === '--help' ? 0 : 2;
   }
   const cleanup = createCleanup();
   const stopped = untilSignal();
   const base = mkdtempSync(join(tmpdir(), 'hedgerow-demo-'));
   cleanup.add(base, () => rmSync(base, { recursive: true, force: true }));
-  const story = args.includes('--netns') ? netnsDemo(base, cleanup) : loopbackDemo(base, cleanup);
-  const ended = story.then(
+  const demo = args.includes('--netns') ? netnsDemo(base, cleanup) : loopbackDemo(base, cleanup);
+  const ended = demo.then(
     () => 0,
     (error: unknown) => error,
   );
   const outcome = await Promise.race([ended, stopped]);
-  const code = typeof outcome === 'number' ? outcome : complain(outcome);
+  const code = typeof outcome === 'number' ? outcome : reportFailure(outcome);
   await cleanup.run();
   // After a signal the story runs on until it trips over what is gone; what it made meanwhile goes too.
   await Promise.race([ended, sleep(5_000)]);
@@ -39,7 +39,7 @@ async function main(args: readonly string[]): Promise<number> {
   return code;
 }
 
-function complain(error: unknown): number {
+function reportFailure(error: unknown): number {
   process.stderr.write(`\nThe demo failed: ${error instanceof Error ? error.message : error}\n`);
   return 1;
 }

@@ -3,9 +3,16 @@
 import type { Cleanup } from '../../tests/support/cleanup.ts';
 import { addressOf } from '../../tests/support/cni.ts';
 import { until } from '../../tests/support/until.ts';
-import { type Cluster, command, createCluster, ipam, ipamInput, type Node } from './cluster.ts';
+import {
+  type Cluster,
+  callIpam,
+  createCluster,
+  ipamInput,
+  type Node,
+  runHedgerow,
+} from './cluster.ts';
 import { createNetwork, type Network } from './network.ts';
-import { heading, line } from './say.ts';
+import { printHeading, printLine } from './say.ts';
 import { commonView, showRanges, showView, viewOf } from './views.ts';
 
 const prefix = '10.244.0.0/19';
@@ -30,8 +37,8 @@ export async function loopbackDemo(base: string, cleanup: Cleanup): Promise<void
 }
 
 async function formCluster(demo: Demo): Promise<readonly [Node, Node, Node]> {
-  heading(`Each host gets its range of ${prefix}, with no central store`);
-  line('Each letter is a /24 block, and names its owner.');
+  printHeading(`Each host gets its range of ${prefix}, with no central store`);
+  printLine('Each letter is a /24 block, and names its owner.');
   const add = async (name: string, action: string): Promise<Node> => {
     const node = await addNode(demo, name);
     showView(`${name} ${action}`, await commonView(demo.cluster.nodes));
@@ -45,10 +52,10 @@ async function formCluster(demo: Demo): Promise<readonly [Node, Node, Node]> {
 }
 
 async function showCall({ allocated }: Demo, node: Node): Promise<void> {
-  heading(`A container runtime on ${node.place.name} calls the CNI plugin`);
-  line('call    CNI_COMMAND=ADD CNI_CONTAINERID=web hedgerow-ipam');
+  printHeading(`A container runtime on ${node.place.name} calls the CNI plugin`);
+  printLine('call    CNI_COMMAND=ADD CNI_CONTAINERID=web hedgerow-ipam');
   showJson('input', ipamInput(node));
-  const added = await ipam(node, 'ADD', 'web');
+  const added = await callIpam(node, 'ADD', 'web');
   allocated.push(addressOf(added));
   showJson('result', added.answer ?? {});
 }
@@ -56,22 +63,22 @@ async function showCall({ allocated }: Demo, node: Node): Promise<void> {
 /** Prints an object with one field on each line. */
 function showJson(label: string, object: object): void {
   const fields = Object.entries(object).map(([key, value]) => `"${key}": ${JSON.stringify(value)}`);
-  line(`${label.padEnd(8)}{ ${fields.join(`,\n${' '.repeat(10)}`)} }`);
+  printLine(`${label.padEnd(8)}{ ${fields.join(`,\n${' '.repeat(10)}`)} }`);
 }
 
-async function partition(demo: Demo, lone: Node, others: readonly [Node, Node]): Promise<void> {
-  const { name } = lone.place;
+async function partition(demo: Demo, isolated: Node, others: readonly [Node, Node]): Promise<void> {
+  const { name } = isolated.place;
   await untilReplicated(demo.cluster.nodes);
-  heading(`A partition cuts ${name} off: both sides allocate, and their views differ`);
-  demo.network.cutOff(lone);
+  printHeading(`A partition cuts ${name} off: both sides allocate, and their views differ`);
+  demo.network.cutOff(isolated);
   await until(`${name} has lost its peers`, async () =>
-    (await lone.agent.status()).peers.every(({ connected }) => !connected),
+    (await isolated.agent.status()).peers.every(({ connected }) => !connected),
   );
-  for (const node of [lone, others[0]]) await allocate(demo, node);
+  for (const node of [isolated, others[0]]) await allocate(demo, node);
   const joined = await addNode(demo, 'dogwood');
-  line(`${joined.place.name} joins the larger side, and gets a range`);
+  printLine(`${joined.place.name} joins the larger side, and gets a range`);
   await allocate(demo, joined);
-  const [current, stale] = [await commonView([...others, joined]), await viewOf(lone)];
+  const [current, stale] = [await commonView([...others, joined]), await viewOf(isolated)];
   if (stale === current) throw new Error(`gossip reached ${name} through the partition`);
   showView('the others see', current);
   showView(`${name} sees`, stale);
@@ -85,28 +92,28 @@ async function untilReplicated(nodes: readonly Node[]): Promise<void> {
   });
 }
 
-async function heal({ cluster, network }: Demo, lone: Node): Promise<void> {
-  heading('The partition ends, and gossip merges the views');
+async function heal({ cluster, network }: Demo, isolated: Node): Promise<void> {
+  printHeading('The partition ends, and gossip merges the views');
   network.heal();
-  showView(`${lone.place.name} sees`, await commonView(cluster.nodes));
+  showView(`${isolated.place.name} sees`, await commonView(cluster.nodes));
 }
 
 async function killAgent(demo: Demo, node: Node): Promise<void> {
   const { name, runDir } = node.place;
-  heading(`The agent of ${name} is killed, and the plugin allocates without it`);
+  printHeading(`The agent of ${name} is killed, and the plugin allocates without it`);
   await node.agent.kill();
   const addresses = await allocate(demo, node);
   await demo.cluster.restart(node);
-  const listed = await command(node, ['addr', 'ls', '--json', '--run', runDir]);
+  const listed = await runHedgerow(node, ['addr', 'ls', '--json', '--run', runDir]);
   const lost = addresses.find((address) => !listed.includes(`"${address}"`));
   if (lost !== undefined) throw new Error(`${name} no longer lists ${lost}`);
-  line(`The agent restarts, and lists all ${addresses.length}.`);
+  printLine(`The agent restarts, and lists all ${addresses.length}.`);
 }
 
 function countDuplicates({ cluster, allocated }: Demo): void {
   const duplicate = allocated.find((address, at) => allocated.indexOf(address) !== at);
   if (duplicate !== undefined) throw new Error(`${duplicate} was allocated twice`);
-  heading(`${allocated.length} addresses on ${cluster.nodes.length} hosts, and no duplicate`);
+  printHeading(`${allocated.length} addresses on ${cluster.nodes.length} hosts, and no duplicate`);
 }
 
 async function addNode({ cluster, network }: Demo, name: string): Promise<Node> {
@@ -117,8 +124,8 @@ async function addNode({ cluster, network }: Demo, name: string): Promise<Node> 
 async function allocate({ allocated }: Demo, node: Node): Promise<readonly string[]> {
   const addresses: string[] = [];
   for (const container of ['app', 'db', 'cache'])
-    addresses.push(addressOf(await ipam(node, 'ADD', container)));
+    addresses.push(addressOf(await callIpam(node, 'ADD', container)));
   allocated.push(...addresses);
-  line(`${node.place.name} allocates ${addresses.join(', ')}`);
+  printLine(`${node.place.name} allocates ${addresses.join(', ')}`);
   return addresses;
 }

@@ -8,9 +8,9 @@ import { addressOf, debianPluginDir } from '../../tests/support/cni.ts';
 import { createLan, type Host, ip, type Lan, pings } from '../../tests/support/namespaces.ts';
 import { machine, missing } from '../../tests/support/requires.ts';
 import { mustRun } from '../../tests/support/run.ts';
-import { type Cluster, command, createCluster, ipam, type Node } from './cluster.ts';
+import { type Cluster, callIpam, createCluster, type Node, runHedgerow } from './cluster.ts';
 import { addPod, type MainPlugin, type Pod, removePod } from './pods.ts';
-import { heading, line } from './say.ts';
+import { printHeading, printLine } from './say.ts';
 
 /** A host and the node that runs on it. */
 interface NodeHost {
@@ -25,7 +25,7 @@ interface NodeHost {
 const pool = 'default=10.244.0.0/24,block=28';
 const poolSize = 256;
 /** Blocks are opened when they are needed, so that a burst of ADDs takes no more of them than it fills. */
-const thrift = ['--low-free', '4', '--high-free', '4'];
+const lowWatermarkArgs = ['--low-free', '4', '--high-free', '4'];
 const plugins = ['ptp', 'bridge'].map((name) => `${debianPluginDir}/${name}`);
 const needs = { root: true, binaries: ['ip', 'ping', ...plugins], netns: true };
 
@@ -33,13 +33,15 @@ const needs = { root: true, binaries: ['ip', 'ping', ...plugins], netns: true };
 export async function netnsDemo(base: string, cleanup: Cleanup): Promise<void> {
   const reason = missing(needs, machine());
   if (reason !== undefined) throw new Error(`--netns ${reason}.`);
-  heading('Three hosts as network namespaces on one bridge, an agent on each, routes by host-gw');
+  printHeading(
+    'Three hosts as network namespaces on one bridge, an agent on each, routes by host-gw',
+  );
   const lan = await createLan(cleanup);
   const hosts = await addHosts(lan, createCluster(base, [pool], cleanup));
   const [alder, birch] = hosts;
   if (alder === undefined || birch === undefined) throw new Error('no host was created');
-  await podsBy('ptp', lan, hosts, alder);
-  await podsBy('bridge', lan, hosts, birch);
+  await runPodDemo('ptp', lan, hosts, alder);
+  await runPodDemo('bridge', lan, hosts, birch);
 }
 
 async function addHosts(lan: Lan, cluster: Cluster): Promise<readonly NodeHost[]> {
@@ -47,51 +49,51 @@ async function addHosts(lan: Lan, cluster: Cluster): Promise<readonly NodeHost[]
   for (const [index, name] of ['alder', 'birch', 'cedar'].entries()) {
     const host = await lan.addHost(name, `192.0.2.${index + 1}`);
     const listen = `/ip4/${host.address}/tcp/4710`;
-    const reach = ['--routes', 'host-gw', '--node-address', host.address];
-    const options = [...reach, ...thrift];
+    const routeArgs = ['--routes', 'host-gw', '--node-address', host.address];
+    const options = [...routeArgs, ...lowWatermarkArgs];
     const node = await cluster.addNode({ name, listen, options, prefix: host.enter });
-    line(`${name} at ${host.address}: ready`);
+    printLine(`${name} at ${host.address}: ready`);
     hosts.push({ host, node });
   }
   return hosts;
 }
 
 /** The same story with one main plugin; `busy` is the host that runs out of its blocks. */
-async function podsBy(
+async function runPodDemo(
   main: MainPlugin,
   lan: Lan,
   hosts: readonly NodeHost[],
   busy: NodeHost,
 ): Promise<void> {
-  heading(`Two pods on each host, with the standard plugin "${main}" and hedgerow-ipam`);
+  printHeading(`Two pods on each host, with the standard plugin "${main}" and hedgerow-ipam`);
   const pods: Pod[] = [];
-  const add = async (on: NodeHost, letter: string): Promise<void> => {
-    const { name } = on.node.place;
-    const pod = await addPod(lan, on.host, on.node, main, `${main}-${name}-${letter}`);
-    if (main === 'bridge') await proxyArp(on.host);
+  const add = async (nodeHost: NodeHost, letter: string): Promise<void> => {
+    const { name } = nodeHost.node.place;
+    const pod = await addPod(lan, nodeHost.host, nodeHost.node, main, `${main}-${name}-${letter}`);
+    if (main === 'bridge') await proxyArp(nodeHost.host);
     pods.push(pod);
-    line(`${pod.label}: ${pod.address}`);
+    printLine(`${pod.label}: ${pod.address}`);
   };
-  for (const on of hosts) {
-    for (const letter of ['a', 'b']) await add(on, letter);
+  for (const nodeHost of hosts) {
+    for (const letter of ['a', 'b']) await add(nodeHost, letter);
   }
   await showRoutes(hosts);
   await pingAll(pods);
   const { name } = busy.node.place;
-  heading(`${name} uses up its blocks, and gets one that another host owned`);
+  printHeading(`${name} uses up its blocks, and gets one that another host owned`);
   const fillers = await useUpBlocks(busy.node, main);
   for (const letter of ['c', 'd']) await add(busy, letter);
-  line((await command(busy.node, ['map', '--run', busy.node.place.runDir])).trimEnd());
+  printLine((await runHedgerow(busy.node, ['map', '--run', busy.node.place.runDir])).trimEnd());
   await pingAll(pods);
   await showRoutes(hosts);
   for (const pod of pods) await removePod(lan, pod);
-  for (const id of fillers) await ipam(busy.node, 'DEL', id);
+  for (const id of fillers) await callIpam(busy.node, 'DEL', id);
 }
 
 async function showRoutes(hosts: readonly NodeHost[]): Promise<void> {
   for (const { host, node } of hosts) {
     const routes = (await ip(host, ['route', 'show', 'proto', '104'])).trim().split('\n');
-    line(`routes of ${node.place.name}: ${routes.map((route) => route.trim()).join(', ')}`);
+    printLine(`routes of ${node.place.name}: ${routes.map((route) => route.trim()).join(', ')}`);
   }
 }
 
@@ -102,21 +104,23 @@ async function proxyArp({ enter: [program = 'ip', ...enter] }: Host): Promise<vo
 
 /** Takes addresses, without pods behind them, until one lies where another node was the owner. */
 async function useUpBlocks(node: Node, main: string): Promise<readonly string[]> {
-  const before = await ownedBy(node);
-  const taken: string[] = [];
+  const before = await ownedPrefixes(node);
+  const containerIds: string[] = [];
   for (;;) {
-    const id = `${main}-filler-${taken.length}`;
-    const address = addressOf(await ipam(node, 'ADD', id));
-    taken.push(id);
+    const id = `${main}-filler-${containerIds.length}`;
+    const address = addressOf(await callIpam(node, 'ADD', id));
+    containerIds.push(id);
     if (!before.some((prefix) => covers(prefix, address))) {
-      line(`${taken.length} addresses allocated without pods; the last one is ${address}`);
-      return taken;
+      printLine(
+        `${containerIds.length} addresses allocated without pods; the last one is ${address}`,
+      );
+      return containerIds;
     }
-    if (taken.length > poolSize) throw new Error('no block arrived from another host');
+    if (containerIds.length > poolSize) throw new Error('no block arrived from another host');
   }
 }
 
-async function ownedBy({ agent }: Node): Promise<readonly string[]> {
+async function ownedPrefixes({ agent }: Node): Promise<readonly string[]> {
   return (await agent.status()).pools.flatMap(({ holdings }) => holdings.map((h) => h.prefix));
 }
 
@@ -144,5 +148,5 @@ async function pingAll(pods: readonly Pod[]): Promise<void> {
     const list = failed.map(({ from, to }) => `${from.label} to ${to.label}`).join(', ');
     throw new Error(`${failed.length} of ${pairs.length} pings were not answered: ${list}`);
   }
-  line(`${pairs.length} pings, every pod to every other: all answered`);
+  printLine(`${pairs.length} pings, every pod to every other: all answered`);
 }

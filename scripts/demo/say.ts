@@ -1,10 +1,10 @@
 // What the demo prints: headings and indented lines.
 
-export function heading(text: string): void {
+export function printHeading(text: string): void {
   process.stdout.write(`\n\u2500\u2500 ${text}\n`);
 }
 
-export function line(text: string): void {
+export function printLine(text: string): void {
   process.stdout.write(`   ${text.replaceAll('\n', '\n   ')}\n`);
 }
 

@@ -5,7 +5,7 @@ import { mapLine } from '../../packages/node-agent/src/cli/text/mapText.ts';
 import type { MapReport } from '../../packages/node-agent/src/contract/status.ts';
 import { until } from '../../tests/support/until.ts';
 import type { Node } from './cluster.ts';
-import { colour, line } from './say.ts';
+import { colour, printLine } from './say.ts';
 
 /** A node's view of the pool: for each block, the letter of its owner. */
 export async function viewOf({ agent }: Node): Promise<string> {
@@ -24,12 +24,12 @@ export function commonView(nodes: readonly Node[]): Promise<string> {
 
 /** Prints a view, aligned with the others. */
 export function showView(label: string, view: string): void {
-  line(`${label.padEnd(15)} ${view}`);
+  printLine(`${label.padEnd(15)} ${view}`);
 }
 
 /** Prints the ranges that a node owns. */
 export async function showRanges({ agent, place }: Node): Promise<void> {
   const holdings = (await agent.status()).pools.flatMap((pool) => pool.holdings);
   const ranges = mergePrefixes(holdings.map(({ prefix }) => prefixOf(prefix)));
-  line(`${place.name} owns ${ranges.map(formatPrefix).join(', ')}`);
+  printLine(`${place.name} owns ${ranges.map(formatPrefix).join(', ')}`);
 }

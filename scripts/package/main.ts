@@ -4,7 +4,7 @@
 //   npm run package -- --only deb --arch x64 some of them; each may be repeated
 import { parseArgs } from 'node:util';
 import { Failure, log } from '../setup/progress.mjs';
-import { type Kind, kinds, makePackages, missingFor } from './makePackages.ts';
+import { type Kind, kinds, makePackages, whyNotBuildable } from './makePackages.ts';
 import { targets } from './targets.ts';
 
 const usage = `usage: npm run package -- [--only ${kinds.join('|')}]... [--arch ${targets
@@ -36,13 +36,17 @@ async function main(args: readonly string[]): Promise<number> {
 }
 
 function parseOptions(args: readonly string[]): Parameters<typeof makePackages>[0] | string {
-  const many = { type: 'string', multiple: true } as const;
+  const repeatable = { type: 'string', multiple: true } as const;
   try {
     const { values } = parseArgs({
       args: [...args],
-      options: { only: many, arch: many, compression: { type: 'string', default: '6' } },
+      options: {
+        only: repeatable,
+        arch: repeatable,
+        compression: { type: 'string', default: '6' },
+      },
     });
-    const { only = [...kinds], arch = possible(), compression } = values;
+    const { only = [...kinds], arch = buildableArchs(), compression } = values;
     const unknown = only.find((name) => !kinds.some((kind) => kind === name));
     if (unknown !== undefined) return `There is no kind of package "${unknown}".`;
     const chosen = targets.filter((target) => arch.includes(target.arch));
@@ -56,9 +60,9 @@ function parseOptions(args: readonly string[]): Parameters<typeof makePackages>[
 }
 
 /** Processors for which packages can be made here. Says what is left out, and why. */
-function possible(): readonly string[] {
+function buildableArchs(): readonly string[] {
   return targets.flatMap((target) => {
-    const missing = missingFor(target);
+    const missing = whyNotBuildable(target);
     if (missing !== undefined) log(`Skipped: ${missing}.`);
     return missing === undefined ? [target.arch] : [];
   });

@@ -14,8 +14,8 @@ import {
 import { join } from 'node:path';
 import { findProgram, TARGETS } from '../plugin/quickjs.mjs';
 import { dist, root } from '../setup/paths.mjs';
-import { Failure, log, quiet, step } from '../setup/progress.mjs';
-import { layPayload } from './contents/payload.ts';
+import { Failure, log, runQuietly, step } from '../setup/progress.mjs';
+import { writePayload } from './contents/payload.ts';
 import { writeArchive } from './formats/archive.ts';
 import type { Build } from './formats/build.ts';
 import { writeDebianPackage } from './formats/debianPackage.ts';
@@ -43,25 +43,25 @@ export interface PackageOptions {
 export async function makePackages(options: PackageOptions): Promise<readonly string[]> {
   const out = options.out ?? join(dist, 'packages');
   mkdirSync(out, { recursive: true });
-  const made: string[] = [];
+  const paths: string[] = [];
   const only = options.only.filter((kind) => kind !== 'libraries');
   for (const target of only.length === 0 ? [] : options.targets) {
-    if (target.arch !== process.arch) await buildForeignPlugin(target);
+    if (target.arch !== process.arch) await crossBuildPlugin(target);
     const work = join(out, `.${target.arch}.${process.pid}`);
     try {
-      made.push(...(await makeFor(target, work, out, only, options.compression)));
+      paths.push(...(await packageTarget(target, work, out, only, options.compression)));
     } finally {
       rmSync(work, { recursive: true, force: true });
     }
   }
   if (options.only.includes('libraries'))
-    made.push(...(await step('packing the libraries', () => packLibraries(out))));
-  for (const path of made) log(`  ${path} (${Math.ceil(statSync(path).size / 1e6)} MB)`);
-  writeSums(out);
-  return made;
+    paths.push(...(await step('packing the libraries', () => packLibraries(out))));
+  for (const path of paths) log(`  ${path} (${Math.ceil(statSync(path).size / 1e6)} MB)`);
+  writeChecksums(out);
+  return paths;
 }
 
-async function makeFor(
+async function packageTarget(
   target: Target,
   work: string,
   out: string,
@@ -74,7 +74,7 @@ async function makeFor(
   const date = sourceDate();
   const name = `hedgerow-${version}-linux-${target.arch}`;
   const tree = join(work, name);
-  const parts = await layPayload(tree, target, { version, date });
+  const parts = await writePayload(tree, target, { version, date });
   const build: Build = { target, version, date, tree, parts, work, compression };
   const makers: Readonly<
     Record<NativeKind, readonly [string, (file: string) => Promise<unknown>]>
@@ -87,18 +87,18 @@ async function makeFor(
     oci: [`${name}.oci.tar`, (file) => writeImage(file, build)],
     npm: [`${name}.tgz`, (file) => writeProgramsTarball(file, build)],
   };
-  const made: string[] = [];
+  const paths: string[] = [];
   for (const kind of only) {
     const [file, make] = makers[kind];
     await step(`packing ${file}`, () => make(join(work, file)));
     renameSync(join(work, file), join(out, file));
-    made.push(join(out, file));
+    paths.push(join(out, file));
   }
-  return made;
+  return paths;
 }
 
 /** What is missing here to make packages for this processor; undefined where nothing is. */
-export function missingFor({ arch }: Target): string | undefined {
+export function whyNotBuildable({ arch }: Target): string | undefined {
   if (arch === process.arch) return undefined;
   if (arch !== 'arm64')
     return `packages for ${arch} can only be built on a machine of that architecture`;
@@ -107,13 +107,13 @@ export function missingFor({ arch }: Target): string | undefined {
 }
 
 /** The build makes the plugin for this processor; that for arm64 can be made anywhere, that for x64 only there. */
-async function buildForeignPlugin(target: Target): Promise<void> {
+async function crossBuildPlugin(target: Target): Promise<void> {
   const { arch } = target;
-  const missing = missingFor(target);
+  const missing = whyNotBuildable(target);
   if (missing !== undefined) throw new Failure(`Nothing was built: ${missing}.`);
   const script = join(root, 'scripts', 'buildPlugin.mjs');
   await step(`building the plugin for ${arch}`, () =>
-    quiet(process.execPath, [script, `--${arch}`]),
+    runQuietly(process.execPath, [script, `--${arch}`]),
   );
 }
 
@@ -127,7 +127,7 @@ function sourceDate(): number {
 }
 
 /** `sha256sum --check` reads it. */
-function writeSums(out: string): void {
+function writeChecksums(out: string): void {
   const names = readdirSync(out).filter((name) => name.startsWith('hedgerow'));
   const lines = names.sort().map((name) => {
     const sum = createHash('sha256')

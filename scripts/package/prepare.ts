@@ -5,9 +5,9 @@ import { join } from 'node:path';
 import { findQuickJs } from '../plugin/quickjs.mjs';
 import { dist, root } from '../setup/paths.mjs';
 import { fetchNode, isMusl } from '../setup/tools.mjs';
-import { layNpmLibrary } from './contents/npmLibrary.ts';
-import { isScript, layNpmPayload } from './contents/npmPayload.ts';
-import { bundledPackages, nodePart, pluginParts } from './contents/parts.ts';
+import { writeNpmLibrary } from './contents/npmLibrary.ts';
+import { isScript, writeNpmPayload } from './contents/npmPayload.ts';
+import { bundledPackages, nodeComponent, pluginComponents } from './contents/parts.ts';
 
 const programOf = (name: string): string => join(dist, 'bin', name);
 const node =
@@ -18,9 +18,9 @@ const node =
 const hasEngine =
   !isScript(programOf('hedgerow-ipam')) && (await findQuickJs()).parts !== undefined;
 const parts = [
-  ...(node === undefined ? [] : [nodePart(node)]),
-  ...(hasEngine ? await pluginParts() : []),
+  ...(node === undefined ? [] : [nodeComponent(node)]),
+  ...(hasEngine ? await pluginComponents() : []),
   ...bundledPackages(),
 ];
-layNpmPayload(root, { node, programOf, parts });
-await layNpmLibrary(root);
+writeNpmPayload(root, { node, programOf, parts });
+await writeNpmLibrary(root);

@@ -3,7 +3,7 @@
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { dist, root } from '../setup/paths.mjs';
-import { layNpmLibrary } from './contents/npmLibrary.ts';
+import { writeNpmLibrary } from './contents/npmLibrary.ts';
 
 rmSync(join(dist, 'npm'), { recursive: true, force: true });
-await layNpmLibrary(root);
+await writeNpmLibrary(root);

@@ -1,36 +1,38 @@
 // Makes what a program's memory holds when it is loaded the memory that it starts with, see packages/cni/native/freeze.c.
 
 import { chmodSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { Failure, quiet } from '../setup/progress.mjs';
+import { Failure, runQuietly } from '../setup/progress.mjs';
 
-const LOAD = 1;
+const PT_LOAD = 1;
 const WRITABLE = 2;
 
 /** Replaces the executable, which `runner` (an emulator, or nothing) can run here. */
 export async function freeze(executable, runner) {
-  const picture = `${executable}.picture`;
-  rmSync(picture, { force: true });
-  const [command, ...args] = [...runner, executable, '--freeze', picture];
-  await quiet(command, args, { env: {} });
+  const snapshotPath = `${executable}.picture`;
+  rmSync(snapshotPath, { force: true });
+  const [command, ...args] = [...runner, executable, '--freeze', snapshotPath];
+  await runQuietly(command, args, { env: {} });
   const elf = readFileSync(executable);
-  const memory = loadedMemory(elf, readFileSync(picture));
-  rmSync(picture);
+  const memory = loadedMemory(elf, readFileSync(snapshotPath));
+  rmSync(snapshotPath);
   writeFileSync(executable, withMemory(elf, memory));
   chmodSync(executable, 0o755);
 }
 
 /**
- * The executable's initial memory plus what loading changed. `pictures` holds the memory before and after loading. What the C
+ * The executable's initial memory plus what loading changed. `snapshots` holds the memory before and after loading. What the C
  * library wrote before main (process id, addresses of the environment) differs between runs, and it writes that at each start.
  */
-function loadedMemory(elf, pictures) {
+function loadedMemory(elf, snapshots) {
   const segment = writableSegment(elf);
-  const [offset, stored, size] = [8, 32, 40].map((at) => Number(elf.readBigUInt64LE(segment + at)));
-  if (pictures.length !== 2 * size) throw new Failure('the memory snapshot is incomplete');
+  const [offset, fileSize, size] = [8, 32, 40].map((at) =>
+    Number(elf.readBigUInt64LE(segment + at)),
+  );
+  if (snapshots.length !== 2 * size) throw new Failure('the memory snapshot is incomplete');
   const memory = Buffer.alloc(size);
-  elf.copy(memory, 0, offset, offset + stored);
+  elf.copy(memory, 0, offset, offset + fileSize);
   for (let at = 0; at < size; at++)
-    if (pictures[size + at] !== pictures[at]) memory[at] = pictures[size + at];
+    if (snapshots[size + at] !== snapshots[at]) memory[at] = snapshots[size + at];
   return memory;
 }
 
@@ -41,16 +43,16 @@ function withMemory(elf, memory) {
   // Offset and address must be the same within a page, as large as pages of that processor may be.
   const page = Number(elf.readBigUInt64LE(segment + 48));
   const offset = Math.ceil(elf.length / page) * page + (address % page);
-  const made = Buffer.alloc(offset + memory.length);
-  elf.copy(made);
-  memory.copy(made, offset);
-  made.writeBigUInt64LE(BigInt(offset), segment + 8);
-  made.writeBigUInt64LE(BigInt(memory.length), segment + 32);
+  const output = Buffer.alloc(offset + memory.length);
+  elf.copy(output);
+  memory.copy(output, offset);
+  output.writeBigUInt64LE(BigInt(offset), segment + 8);
+  output.writeBigUInt64LE(BigInt(memory.length), segment + 32);
   // The table of sections is for debuggers, and is wrong now.
-  made.writeBigUInt64LE(0n, 40);
-  made.writeUInt16LE(0, 60);
-  made.writeUInt16LE(0, 62);
-  return made;
+  output.writeBigUInt64LE(0n, 40);
+  output.writeUInt16LE(0, 60);
+  output.writeUInt16LE(0, 62);
+  return output;
 }
 
 /** Where the header of the writable segment stands in a 64-bit little-endian ELF file. */
@@ -59,7 +61,7 @@ function writableSegment(elf) {
   const size = elf.readUInt16LE(54);
   const headers = Array.from({ length: elf.readUInt16LE(56) }, (_, at) => first + at * size);
   const found = headers.filter(
-    (at) => elf.readUInt32LE(at) === LOAD && (elf.readUInt32LE(at + 4) & WRITABLE) !== 0,
+    (at) => elf.readUInt32LE(at) === PT_LOAD && (elf.readUInt32LE(at + 4) & WRITABLE) !== 0,
   );
   if (found.length !== 1) throw new Failure(`it has ${found.length} writable segments, not one`);
   return found[0];

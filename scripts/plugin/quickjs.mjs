@@ -5,7 +5,7 @@ import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { Failure } from '../setup/progress.mjs';
-import { buildQuickJs, builtQuickJs } from './buildQuickJs.mjs';
+import { buildQuickJs, findCachedQuickJs } from './buildQuickJs.mjs';
 
 const compiler = 'gcc';
 
@@ -29,15 +29,15 @@ export function describeTools() {
 /** `{ qjsc, cc, include, library, version, isMusl, parts }`; `parts`: what was built here, with licences. Throws a Failure that says what is missing. */
 export async function findQuickJs() {
   requirePrograms([compiler]);
-  return installed() ?? (await builtFor('native'));
+  return findInstalled() ?? (await findOrBuild('native'));
 }
 
 /** The same to make executables for arm64. */
 export async function findCrossQuickJs() {
   requirePrograms([TARGETS.arm64.compiler], 'gcc-aarch64-linux-gnu libc6-dev-arm64-cross');
   // Bytecode of one version means nothing to another: an installed qjsc may be of any.
-  const { qjsc, version } = await builtFor('native');
-  const cross = await builtFor('arm64');
+  const { qjsc, version } = await findOrBuild('native');
+  const cross = await findOrBuild('arm64');
   if (version !== cross.version)
     throw new Failure(
       `qjsc is from QuickJS ${version}, but the library for arm64 is from ${cross.version}`,
@@ -45,15 +45,15 @@ export async function findCrossQuickJs() {
   return { ...cross, qjsc };
 }
 
-async function builtFor(name) {
+async function findOrBuild(name) {
   const target = TARGETS[name];
-  const found = builtQuickJs(target);
+  const found = findCachedQuickJs(target);
   if (found !== undefined) return found;
   requirePrograms(['make', 'tar', 'xz', 'apt-get']);
   return buildQuickJs(target);
 }
 
-function installed() {
+function findInstalled() {
   const qjsc = findProgram('qjsc');
   if (qjsc === undefined) return undefined;
   const prefix = dirname(dirname(qjsc));

@@ -6,25 +6,25 @@ import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { recordReleasedSources } from '../build/buildVersion.mjs';
 import { dist, root } from '../setup/paths.mjs';
-import { Failure, log, loud, quiet } from '../setup/progress.mjs';
+import { Failure, log, runAttached, runQuietly } from '../setup/progress.mjs';
 import { nextVersion, releasedFiles } from './versions.ts';
 
 const usage = 'usage: npm run release -- [major|minor|patch|1.2.3] [options of npm run package]';
 
 try {
   const args = process.argv.slice(2);
-  const wanted = args[0]?.startsWith('-') ? undefined : args.shift();
+  const bump = args[0]?.startsWith('-') ? undefined : args.shift();
   if (args.includes('--help')) process.stdout.write(`${usage}\n`);
-  else await release(wanted ?? 'minor', args);
+  else await release(bump ?? 'minor', args);
 } catch (error) {
   if (!(error instanceof Failure)) throw error;
   process.stderr.write(`\n${error.message}\nNothing was released.\n`);
   process.exitCode = 1;
 }
 
-async function release(wanted: string, packageArgs: readonly string[]): Promise<void> {
+async function release(bump: string, packageArgs: readonly string[]): Promise<void> {
   const current = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')).version;
-  const version = nextVersion(current, wanted);
+  const version = nextVersion(current, bump);
   const tag = `v${version}`;
   await checkRepository(tag);
   // The packages carry the commit's time, so that building the tag again gives the same bytes.
@@ -70,10 +70,13 @@ function removeBuilds(): void {
 }
 
 async function runTask(args: readonly string[], env: NodeJS.ProcessEnv): Promise<void> {
-  const code = await loud(process.execPath, ['scripts/run.mjs', ...args], { cwd: root, env });
+  const code = await runAttached(process.execPath, ['scripts/run.mjs', ...args], {
+    cwd: root,
+    env,
+  });
   if (code !== 0) throw new Failure(`\`npm run ${args[0]}\` failed; the reason is above.`);
 }
 
 function git(args: readonly string[], env = process.env): Promise<string> {
-  return quiet('git', args, { cwd: root, env });
+  return runQuietly('git', args, { cwd: root, env });
 }

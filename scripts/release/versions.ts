@@ -10,7 +10,7 @@ const constant = /(?<=^export const version = ')[^']+/gm;
 const imageTag = /(?<=newTag: )\S+/g;
 
 /** Files that state the version, each with a pattern that matches the version alone. */
-export const versionPlaces: Readonly<Record<string, RegExp>> = {
+export const versionPatterns: Readonly<Record<string, RegExp>> = {
   'package.json': manifest,
   'packages/cni/package.json': manifest,
   'packages/core/package.json': manifest,
@@ -25,24 +25,24 @@ export const versionPlaces: Readonly<Record<string, RegExp>> = {
   'deploy/kubernetes/removal/kustomization.yaml': imageTag,
 };
 
-/** Returns the version that `wanted` (`major`, `minor`, `patch` or `1.2.3`) names. Throws a Failure unless it is above `current`. */
-export function nextVersion(current: string, wanted: string): string {
+/** Returns the version that `bump` (`major`, `minor`, `patch` or `1.2.3`) names. Throws a Failure unless it is above `current`. */
+export function nextVersion(current: string, bump: string): string {
   const [major = 0, minor = 0, patch = 0] = current.split('.').map(Number);
-  if (wanted === 'major') return `${major + 1}.0.0`;
-  if (wanted === 'minor') return `${major}.${minor + 1}.0`;
-  if (wanted === 'patch') return `${major}.${minor}.${patch + 1}`;
-  if (!/^(0|[1-9]\d*)(\.(0|[1-9]\d*)){2}$/.test(wanted))
-    throw new Failure(`"${wanted}" is not a version. Use major, minor, patch or one like 1.2.3.`);
-  if (wanted.localeCompare(current, 'en', { numeric: true }) <= 0)
-    throw new Failure(`${wanted} is not above the current version, ${current}.`);
-  return wanted;
+  if (bump === 'major') return `${major + 1}.0.0`;
+  if (bump === 'minor') return `${major}.${minor + 1}.0`;
+  if (bump === 'patch') return `${major}.${minor}.${patch + 1}`;
+  if (!/^(0|[1-9]\d*)(\.(0|[1-9]\d*)){2}$/.test(bump))
+    throw new Failure(`"${bump}" is not a version. Use major, minor, patch or one like 1.2.3.`);
+  if (bump.localeCompare(current, 'en', { numeric: true }) <= 0)
+    throw new Failure(`${bump} is not above the current version, ${current}.`);
+  return bump;
 }
 
 /** Returns the new text of every file that a release changes, by its path. Writes nothing. */
 export function releasedFiles(version: string, day: string): ReadonlyMap<string, string> {
   const read = (path: string): string => readFileSync(join(root, path), 'utf8');
   const files = new Map([['CHANGELOG.md', releasedChangelog(read('CHANGELOG.md'), version, day)]]);
-  for (const [path, pattern] of Object.entries(versionPlaces))
+  for (const [path, pattern] of Object.entries(versionPatterns))
     files.set(path, read(path).replace(pattern, version));
   return files;
 }

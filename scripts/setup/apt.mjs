@@ -5,7 +5,7 @@ import { existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { userInfo } from 'node:os';
 import { join } from 'node:path';
 import { findMirror } from './mirror.mjs';
-import { Failure, quiet } from './progress.mjs';
+import { Failure, runQuietly } from './progress.mjs';
 
 const KEYRINGS = ['pgp', 'gpg'].map((end) => `/usr/share/keyrings/debian-archive-keyring.${end}`);
 
@@ -50,7 +50,7 @@ export async function reopenApt(folder, { type, suite, arch }) {
     'APT::Update::Error-Mode': 'any',
     ...(arch === undefined ? {} : { 'APT::Architecture': arch, 'APT::Architectures': arch }),
   });
-  const apt = (...args) => quiet('apt-get', [...options, ...args], { cwd: folder });
+  const apt = (...args) => runQuietly('apt-get', [...options, ...args], { cwd: folder });
   await apt('update');
   return apt;
 }

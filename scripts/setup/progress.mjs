@@ -3,7 +3,7 @@
 
 import { spawn } from 'node:child_process';
 
-const STILL_MS = 10_000;
+const PROGRESS_INTERVAL_MS = 10_000;
 const TAIL_LINES = 60;
 
 /** A failure whose message is for people: printed without a stack. */
@@ -18,18 +18,21 @@ export function log(line) {
 export async function step(name, work) {
   const start = Date.now();
   log(`${name} ...`);
-  const still = setInterval(() => log(`  still running (${seconds(start)})`), STILL_MS);
+  const progressTimer = setInterval(
+    () => log(`  still running (${formatElapsed(start)})`),
+    PROGRESS_INTERVAL_MS,
+  );
   try {
     const result = await work();
-    log(`  done in ${seconds(start)}`);
+    log(`  done in ${formatElapsed(start)}`);
     return result;
   } finally {
-    clearInterval(still);
+    clearInterval(progressTimer);
   }
 }
 
 /** Runs a program quietly. Throws a Failure with the end of its output when it does not end with 0. */
-export async function quiet(command, args, options = {}) {
+export async function runQuietly(command, args, options = {}) {
   const child = spawn(command, args, { ...options, stdio: ['ignore', 'pipe', 'pipe'] });
   let output = '';
   for (const stream of [child.stdout, child.stderr]) {
@@ -38,15 +41,15 @@ export async function quiet(command, args, options = {}) {
       output += text;
     });
   }
-  const ended = await end(child, command);
-  if (ended === 0) return output;
+  const exitCode = await waitForExit(child, command);
+  if (exitCode === 0) return output;
   const tail = output.trimEnd().split('\n').slice(-TAIL_LINES).join('\n');
   const line = [command, ...args].join(' ');
-  throw new Failure(`${tail}\n\n\`${line}\` ended with ${ended}; its last lines are above.`);
+  throw new Failure(`${tail}\n\n\`${line}\` ended with ${exitCode}; its last lines are above.`);
 }
 
 /** Runs a program, by default on this terminal, and returns its exit code. Passes SIGTERM and SIGHUP on. */
-export async function loud(command, args, options = {}) {
+export async function runAttached(command, args, options = {}) {
   const child = spawn(command, args, { stdio: 'inherit', ...options });
   // Ctrl-C reaches the whole foreground group: wait for the child to clean up. The others reach only us.
   const onSignal = (signal) => {
@@ -55,7 +58,7 @@ export async function loud(command, args, options = {}) {
   const signals = ['SIGINT', 'SIGTERM', 'SIGHUP'];
   for (const signal of signals) process.on(signal, onSignal);
   try {
-    return await end(child, command);
+    return await waitForExit(child, command);
   } finally {
     for (const signal of signals) process.off(signal, onSignal);
   }
@@ -64,13 +67,13 @@ export async function loud(command, args, options = {}) {
 const SIGNAL_NUMBERS = { SIGHUP: 1, SIGINT: 2, SIGABRT: 6, SIGKILL: 9, SIGSEGV: 11, SIGTERM: 15 };
 
 /** Exit code of a child, 128 + n when a signal ended it, as shells have it. */
-function end(child, command) {
+function waitForExit(child, command) {
   return new Promise((resolve, reject) => {
     child.on('error', (error) => reject(new Failure(`cannot run ${command}: ${error.message}`)));
     child.on('close', (code, signal) => resolve(code ?? 128 + (SIGNAL_NUMBERS[signal] ?? 0)));
   });
 }
 
-function seconds(start) {
+function formatElapsed(start) {
   return `${((Date.now() - start) / 1000).toFixed(1)} s`;
 }

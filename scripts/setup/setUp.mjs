@@ -4,7 +4,7 @@ import { basename, dirname, join } from 'node:path';
 import { environment, installEnvironment, isHomeWritable } from './environment.mjs';
 import { filesBelow, fingerprint, whenChanged } from './fingerprint.mjs';
 import { cache, root } from './paths.mjs';
-import { quiet, step } from './progress.mjs';
+import { runQuietly, step } from './progress.mjs';
 import { findNode, findPnpm } from './tools.mjs';
 
 const MANIFESTS = [
@@ -55,5 +55,5 @@ async function installDependencies(node, filter) {
   if (!isHomeWritable()) args.push('--store-dir', join(cache, 'pnpm-store'));
   args.push('--filter', filter);
   const what = filter.startsWith('!') ? 'dependencies' : `what ${filter} needs`;
-  await step(`installing ${what}`, () => quiet(pnpm, args, { cwd: root, env }));
+  await step(`installing ${what}`, () => runQuietly(pnpm, args, { cwd: root, env }));
 }

@@ -5,11 +5,11 @@
 import { cpus } from 'node:os';
 
 /** This many files run however busy the machine is. */
-const FEWEST_FILES = 3;
+const MIN_RUNNING_FILES = 3;
 /** Long enough for a new file to show in the load. */
 const WINDOW_MS = 2_000;
 /** The idle time within a window, summed over all cores, that admits another file. */
-const SPARE_MS = 250;
+const MIN_IDLE_MS = 250;
 
 /** Starts a file. */
 type Start = () => void;
@@ -38,7 +38,7 @@ export class Admission {
   }
 
   #fill(): void {
-    if (this.#running.size < FEWEST_FILES) this.#startNext();
+    if (this.#running.size < MIN_RUNNING_FILES) this.#startNext();
   }
 
   #startNext(): void {
@@ -54,7 +54,7 @@ export class Admission {
     clearTimeout(this.#timer);
     const beforeMs = this.#idleMs();
     this.#timer = setTimeout(() => {
-      if (this.#idleMs() - beforeMs >= SPARE_MS) this.#startNext();
+      if (this.#idleMs() - beforeMs >= MIN_IDLE_MS) this.#startNext();
       else this.#beginWindow();
     }, WINDOW_MS).unref();
   }

@@ -1,7 +1,7 @@
 // The tests that `npm run check` runs: they compare the sources with generated pages and recorded expectations, and start no agent.
 
 /** Files and folders that run whole. */
-export const WHOLE = [
+export const CHECK_FILES = [
   'tests/tidy',
   'tests/compat/surface.test.ts',
   'tests/compat/surfaceEntries.test.ts',
@@ -14,7 +14,7 @@ export const WHOLE = [
 ];
 
 /** Slow files, and a part of the name of the tests that run. */
-export const BY_NAME = {
+export const CHECK_TITLES = {
   'tests/kubernetes/chart.system.test.ts': 'is the source of the generated files',
   'tests/sim/guide.soak.test.ts': 'lists every event',
   'tests/sim/mutants.slow.test.ts': 'fits the source',

@@ -1,14 +1,14 @@
 // The order in which the files of one kind start.
 
 /** These take longest, so the run would wait for them if they started later. */
-export const LONGEST: readonly string[] = [
+export const SLOWEST_FILES: readonly string[] = [
   'tests/kubernetes/cluster.system.test.ts',
   'tests/chaos/systemd/hosts.system.test.ts',
   'tests/packages/up.system.test.ts',
 ];
 
 /** Each of these takes minutes, and at times occupies two cores. They start in this order, with lighter files between them. */
-export const HEAVY: readonly string[] = [
+export const CPU_HEAVY_FILES: readonly string[] = [
   'tests/callers/docker.system.test.ts',
   'tests/packages/install.system.test.ts',
   'tests/packages/usedHost.system.test.ts',
@@ -22,8 +22,8 @@ export const HEAVY: readonly string[] = [
 
 /** Puts the longest files first, and spreads the heavy ones evenly among the others, which keep their order. */
 export function startOrder(files: readonly string[]): readonly string[] {
-  const longest = LONGEST.filter((file) => files.includes(file));
-  const heavy = HEAVY.filter((file) => files.includes(file));
+  const longest = SLOWEST_FILES.filter((file) => files.includes(file));
+  const heavy = CPU_HEAVY_FILES.filter((file) => files.includes(file));
   const light = files.filter((file) => !longest.includes(file) && !heavy.includes(file));
   const gap = Math.floor(light.length / (heavy.length + 1));
   const mixed = heavy.flatMap((file, at) => [...light.slice(at * gap, (at + 1) * gap), file]);

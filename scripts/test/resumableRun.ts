@@ -3,9 +3,9 @@
 import { appendFileSync, closeSync, existsSync, mkdirSync, openSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { root } from '../setup/paths.mjs';
-import { loud } from '../setup/progress.mjs';
+import { runAttached } from '../setup/progress.mjs';
 
-const STILL_MS = 60_000;
+const PROGRESS_INTERVAL_MS = 60_000;
 const TAIL_LINES = 60;
 
 /** A program that passes or fails as a whole. */
@@ -44,12 +44,12 @@ export async function runResumably(phases: readonly Phase[], options: Options): 
   const journal = join(folder, 'results.jsonl');
   const names = phases.flatMap(({ parts }) => parts.map(({ name }) => name));
   const results = readResults(journal).filter(({ name }) => names.includes(name));
-  const passed = passedIn(results);
+  const passed = passedNames(results);
   say(`${passed.size} of ${names.length} parts have passed before. Logs: ${folder}`);
 
   let finished = passed.size;
   const running = new Set<string>();
-  const work = async (queue: Part[]): Promise<void> => {
+  const runQueue = async (queue: Part[]): Promise<void> => {
     for (let part = queue.shift(); part && !signal.aborted && isCurrent(); part = queue.shift()) {
       running.add(part.name);
       const { details, ...result } = await runPart(part, folder);
@@ -61,15 +61,18 @@ export async function runResumably(phases: readonly Phase[], options: Options): 
       say([`[${++finished}/${names.length}] ${part.name} ${outcome}`, ...details].join('\n'));
     }
   };
-  const still = setInterval(() => say(`running: ${[...running].join(', ')}`), STILL_MS).unref();
+  const progressTimer = setInterval(
+    () => say(`running: ${[...running].join(', ')}`),
+    PROGRESS_INTERVAL_MS,
+  ).unref();
   for (const { width, parts } of phases) {
     const queue = parts.filter(({ name }) => !passed.has(name));
-    await Promise.all(Array.from({ length: width }, () => work(queue)));
+    await Promise.all(Array.from({ length: width }, () => runQueue(queue)));
   }
-  clearInterval(still);
+  clearInterval(progressTimer);
   if (!isCurrent()) say('The tree changed during the run. Undo the change to resume.');
   for (const line of summary(results, names.length)) say(line);
-  return passedIn(results).size === names.length;
+  return passedNames(results).size === names.length;
 }
 
 /** The details are the end of a failed part's output, or what a passed part skipped. */
@@ -77,15 +80,15 @@ async function runPart(
   { name, command, args }: Part,
   folder: string,
 ): Promise<Result & { readonly details: readonly string[] }> {
-  const began = Date.now();
-  const log = join(folder, `${name.replace(/\W+/g, '-')}-${began}.log`);
+  const startMs = Date.now();
+  const log = join(folder, `${name.replace(/\W+/g, '-')}-${startMs}.log`);
   const file = openSync(log, 'w');
-  const code = await loud(command, args, { cwd: root, stdio: ['ignore', file, file] });
+  const code = await runAttached(command, args, { cwd: root, stdio: ['ignore', file, file] });
   closeSync(file);
   const lines = readFileSync(log, 'utf8').trimEnd().split('\n');
   const details =
     code === 0 ? lines.filter((line) => line.startsWith('skipped: ')) : lines.slice(-TAIL_LINES);
-  return { name, code, seconds: Math.round((Date.now() - began) / 1000), details };
+  return { name, code, seconds: Math.round((Date.now() - startMs) / 1000), details };
 }
 
 function readResults(journal: string): Result[] {
@@ -93,13 +96,13 @@ function readResults(journal: string): Result[] {
   return lines.map((line) => JSON.parse(line));
 }
 
-function passedIn(results: readonly Result[]): ReadonlySet<string> {
+function passedNames(results: readonly Result[]): ReadonlySet<string> {
   return new Set(results.filter(({ code }) => code === 0).map(({ name }) => name));
 }
 
 /** Names the parts that needed another try too: resuming must not hide a flaky test. */
 function summary(results: readonly Result[], total: number): readonly string[] {
-  const passed = passedIn(results);
+  const passed = passedNames(results);
   const failed = new Set(results.filter(({ code }) => code !== 0).map(({ name }) => name));
   const slowest = [...results].sort((a, b) => b.seconds - a.seconds).slice(0, 5);
   return [

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { build } from '../build/build.mjs';
 import { root } from '../setup/paths.mjs';
-import { Failure, log, loud } from '../setup/progress.mjs';
+import { Failure, log, runAttached } from '../setup/progress.mjs';
 import { closingLine, countTests } from './closingLine.mjs';
 
 const PROGRESS = join(root, 'scripts', 'test', 'progressReporter.mjs');
@@ -50,7 +50,7 @@ async function runVitest(tools, tier, args) {
       `--outputFile.json=${file}`,
     ];
     const options = { cwd: root, env: { ...tools.env, TEST_TIER: tier } };
-    const code = await loud('vitest', ['run', ...reporters, ...args], options);
+    const code = await runAttached('vitest', ['run', ...reporters, ...args], options);
     printOtherTiers(tier);
     return finish(readReport(file), code);
   } finally {

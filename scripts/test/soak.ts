@@ -25,7 +25,7 @@ const VARIABLES = [
 ];
 
 /** A hash of every file that git does not ignore, committed or not, and of the settings. */
-function inputs(): string {
+function hashInputs(): string {
   const args = ['ls-files', '-z', '--cached', '--others', '--exclude-standard'];
   const files = execFileSync('git', args, { cwd: root, encoding: 'utf8' })
     .split('\0')
@@ -35,7 +35,7 @@ function inputs(): string {
   return fingerprint(files.sort(), [process.version, process.getuid?.(), ...settings]).slice(0, 16);
 }
 
-function program(name: string, ...args: readonly string[]): Part {
+function nodePart(name: string, ...args: readonly string[]): Part {
   return { name, command: process.execPath, args: [...process.execArgv, ...args] };
 }
 
@@ -46,7 +46,7 @@ function mutantParts(): readonly Part[] {
     const first = at * MUTANTS_PER_PART;
     const names = killable.slice(first, first + MUTANTS_PER_PART).map(({ name }) => name);
     const title = `mutants ${first + 1}-${first + names.length}`;
-    return program(title, 'tests/sim/mutants/cli.ts', '--again', '--shrink', '0', ...names);
+    return nodePart(title, 'tests/sim/mutants/cli.ts', '--again', '--shrink', '0', ...names);
   });
 }
 
@@ -60,25 +60,25 @@ function allPhases(): readonly Phase[] {
   const files = all
     .filter((name) => !isReseeded(name))
     .map((name): Part => ({ name, command: 'vitest', args: ['run', name] }));
-  const computing = files.filter(({ name }) => /^tests\/(sim|model)\//.test(name));
-  const busy = files.filter(({ name }) =>
+  const cpuBound = files.filter(({ name }) => /^tests\/(sim|model)\//.test(name));
+  const multiCore = files.filter(({ name }) =>
     /^tests\/agents\/(checkpoints|choice|crash)\./.test(name),
   );
   const isLong = ({ name }: Part): number => Number(name.endsWith('.soak.test.ts'));
-  const waiting = files
-    .filter((file) => ![...computing, ...busy].includes(file))
+  const mostlyIdle = files
+    .filter((file) => ![...cpuBound, ...multiCore].includes(file))
     .sort((a, b) => isLong(b) - isLong(a));
   return [
     {
       width: Math.min(8, availableParallelism()),
-      parts: [properties, ...computing, ...mutantParts()],
+      parts: [properties, ...cpuBound, ...mutantParts()],
     },
     // These spend much of their time waiting for agents. The long ones start first, so that none runs alone at the end.
-    { width: 4, parts: waiting },
+    { width: 4, parts: mostlyIdle },
     // Each runs enough agents to use two cores.
-    { width: 1, parts: busy },
+    { width: 1, parts: multiCore },
     // It measures latencies, so it runs alone.
-    { width: 1, parts: [program('redteam', 'tests/redteam/main.ts', '--check')] },
+    { width: 1, parts: [nodePart('redteam', 'tests/redteam/main.ts', '--check')] },
   ];
 }
 
@@ -96,7 +96,7 @@ if (phases.every(({ parts }) => parts.length === 0)) {
   process.exit(2);
 }
 
-const key = inputs();
+const key = hashInputs();
 const folder = join(cache, 'soak', key);
 if (process.argv.includes('--fresh')) rmSync(folder, { recursive: true, force: true });
 const interrupt = new AbortController();
@@ -105,7 +105,7 @@ process.env['TEST_TIER'] = 'soak';
 const hasPassed = await runResumably(phases, {
   folder,
   signal: interrupt.signal,
-  isCurrent: () => inputs() === key,
+  isCurrent: () => hashInputs() === key,
   say: (line) => log(`soak, ${(process.uptime() / 60).toFixed(1)} min: ${line}`),
 });
 process.exitCode = hasPassed ? 0 : 1;

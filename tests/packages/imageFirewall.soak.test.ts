@@ -9,7 +9,7 @@ import {
   realKernel,
 } from '../../packages/node-agent/src/host/network/index.ts';
 import { testInputs, testPools } from '../../packages/node-agent/src/host/network/testKernel.ts';
-import { layBaseSystem } from '../../scripts/package/contents/baseSystem.ts';
+import { installBaseSystem } from '../../scripts/package/contents/baseSystem.ts';
 import { targets } from '../../scripts/package/targets.ts';
 import { createCleanup } from '../support/cleanup.ts';
 import { inlineChains } from '../support/iptables.ts';
@@ -29,7 +29,7 @@ describe.skipIf(requires({ root: true, netns: true, binaries }))('the image', ()
     root = createHome(cleanup);
     const target = targets.find(({ arch }) => arch === process.arch);
     if (target === undefined) throw new Error(`there is no image for ${process.arch}`);
-    await layBaseSystem(root, target);
+    await installBaseSystem(root, target);
   }, 600_000);
   afterAll(() => cleanup.run());
 

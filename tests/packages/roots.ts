@@ -3,7 +3,7 @@
 import { cpSync, existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { layBaseSystem } from '../../scripts/package/contents/baseSystem.ts';
+import { installBaseSystem } from '../../scripts/package/contents/baseSystem.ts';
 import type { Target } from '../../scripts/package/targets.ts';
 import { findArchive } from '../../scripts/setup/apt.mjs';
 import { moveIntoCache } from '../../scripts/setup/moveIntoCache.mjs';
@@ -19,7 +19,7 @@ export interface Made {
 /** A C library, a shell, and `rm`, which scripts of packages may count on: `apt` and `tar` of this machine work on the root from outside. */
 export async function layBare(root: string, target: Target, made: Made): Promise<Substitutes> {
   mkdirSync(root);
-  await layBaseSystem(root, target);
+  await installBaseSystem(root, target);
   cpSync('/bin/rm', join(root, 'usr/bin/rm'), { dereference: true });
   return {
     apt: (line) => dpkg(root, line, made.debian),

@@ -7,9 +7,9 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { runbookPath } from '../../packages/node-agent/src/cli/manual.ts';
-import { layDocs } from '../../scripts/package/contents/docs.ts';
-import { layNpmPayload } from '../../scripts/package/contents/npmPayload.ts';
-import { documents } from '../../scripts/package/contents/payload.ts';
+import { installDocs } from '../../scripts/package/contents/docs.ts';
+import { writeNpmPayload } from '../../scripts/package/contents/npmPayload.ts';
+import { docDir } from '../../scripts/package/contents/payload.ts';
 import { dist } from '../../scripts/setup/paths.mjs';
 import { sections } from '../generators/diagnosticsPage.ts';
 import { mustRun, run } from '../support/run.ts';
@@ -19,9 +19,9 @@ const runbooks = new Set(sections.flatMap(({ entries }) => entries.map(({ runboo
 const fileOf = (link: string): string => link.replace(/#.*/, '');
 
 beforeAll(() => {
-  layDocs(join(top, 'usr', documents));
+  installDocs(join(top, 'usr', docDir));
   const programOf = (name: string): string => join(dist, 'bin', name);
-  layNpmPayload(top, { node: undefined, programOf, parts: [] });
+  writeNpmPayload(top, { node: undefined, programOf, parts: [] });
 });
 afterAll(() => rmSync(top, { recursive: true }));
 

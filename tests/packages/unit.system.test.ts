@@ -3,7 +3,7 @@
 import { chmodSync, cpSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
-import { fileOf } from '../../scripts/package/contents/payload.ts';
+import { assetPath } from '../../scripts/package/contents/payload.ts';
 import { createCleanup } from '../support/cleanup.ts';
 import { requires } from '../support/requires.ts';
 import { mustRun, run } from '../support/run.ts';
@@ -32,7 +32,7 @@ describe.skipIf(requires({ binaries: ['systemd-analyze'] }))('the systemd units'
       'hedgerow-podman.service',
       'hedgerow-podman-shutdown.service',
     ];
-    for (const unit of ours) cpSync(fileOf(unit), join(units, unit));
+    for (const unit of ours) cpSync(assetPath(unit), join(units, unit));
     const paths = ours.map((unit) => `/usr/lib/systemd/system/${unit}`);
     const verify = ['verify', '--man=no', `--root=${root}`, ...paths];
     expect((await run('systemd-analyze', verify)).stderr).toContain('hedgerow is not executable');
@@ -49,7 +49,7 @@ describe.skipIf(requires({ binaries: ['systemd-analyze'] }))('the systemd units'
   it.each(Object.entries(worstExposures))(
     '%s has an exposure of at most %f',
     async (unit, worst) => {
-      const judge = ['security', '--offline=true', fileOf(unit)];
+      const judge = ['security', '--offline=true', assetPath(unit)];
       const { stdout } = await mustRun('systemd-analyze', judge);
       const [, exposure] = /Overall exposure level for \S+: ([\d.]+)/.exec(stdout) ?? [];
       expect(Number(exposure)).toBeLessThanOrEqual(worst);

@@ -3,7 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
 import { build } from 'esbuild';
 import { expect, it } from 'vitest';
-import { common } from '../../scripts/build/bundleOptions.mjs';
+import { commonOptions } from '../../scripts/build/bundleOptions.mjs';
 import { root } from '../../scripts/setup/paths.mjs';
 
 const contents = `
@@ -17,7 +17,7 @@ generateKeyPairFromSeed('Ed25519', new Uint8Array(32))
 it('a bundle can call, construct and read the exports of a lazily loaded module', async () => {
   const { outputFiles } = await build({
     stdin: { contents, resolveDir: join(root, 'packages/node-agent') },
-    plugins: common.plugins,
+    plugins: commonOptions.plugins,
     bundle: true,
     platform: 'node',
     write: false,

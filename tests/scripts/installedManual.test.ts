@@ -4,12 +4,12 @@ import { existsSync, globSync, mkdtempSync, readFileSync, rmSync } from 'node:fs
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { layDocs } from '../../scripts/package/contents/docs.ts';
+import { installDocs } from '../../scripts/package/contents/docs.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'hedgerow-manual-'));
 const read = (page: string): string => readFileSync(join(folder, page), 'utf8');
 
-beforeAll(() => layDocs(folder));
+beforeAll(() => installDocs(folder));
 afterAll(() => rmSync(folder, { recursive: true }));
 
 it('every link and image in the installed manual leads to an installed file', () => {

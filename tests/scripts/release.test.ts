@@ -2,12 +2,12 @@
 
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { nextVersion, releasedChangelog, versionPlaces } from '../../scripts/release/versions.ts';
+import { nextVersion, releasedChangelog, versionPatterns } from '../../scripts/release/versions.ts';
 
 const read = (path: string) => readFileSync(new URL(`../../${path}`, import.meta.url), 'utf8');
 
 describe('the release version', () => {
-  it.each(Object.entries(versionPlaces))(
+  it.each(Object.entries(versionPatterns))(
     'is found in %s and is the current one',
     (path, pattern) => {
       const { version } = JSON.parse(read('package.json'));

@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { writeLauncher } from '../../scripts/build/launcher.mjs';
 import { fingerprint, whenChanged } from '../../scripts/setup/fingerprint.mjs';
-import { Failure, quiet } from '../../scripts/setup/progress.mjs';
+import { Failure, runQuietly } from '../../scripts/setup/progress.mjs';
 import { isNodeNewEnough, packageNames } from '../../scripts/setup/tools.mjs';
 import { closingLine, countTests } from '../../scripts/test/closingLine.mjs';
 
@@ -31,9 +31,9 @@ describe('the build set-up', () => {
   });
 
   it('reports the output and exit code of a failed command', async () => {
-    const run = quiet('sh', ['-c', 'echo out; echo err >&2; exit 3']);
+    const run = runQuietly('sh', ['-c', 'echo out; echo err >&2; exit 3']);
     await expect(run).rejects.toThrow(/out[\s\S]*err[\s\S]*ended with 3/);
-    await expect(quiet('no-such-program', [])).rejects.toThrow(Failure);
+    await expect(runQuietly('no-such-program', [])).rejects.toThrow(Failure);
   });
 });
 

@@ -2,7 +2,7 @@
 
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { Admission } from '../../scripts/test/admission.ts';
-import { HEAVY, LONGEST, startOrder } from '../../scripts/test/order.ts';
+import { CPU_HEAVY_FILES, SLOWEST_FILES, startOrder } from '../../scripts/test/order.ts';
 import { testFiles } from '../../scripts/test/tiers.mjs';
 
 describe('the test scheduler, with six files queued', () => {
@@ -47,14 +47,15 @@ describe('the order of the system tier', () => {
   const files: readonly string[] = testFiles('system');
 
   it('has every file once, also in a selection', () => {
-    for (const selected of [files, HEAVY, files.slice(0, 1)])
+    for (const selected of [files, CPU_HEAVY_FILES, files.slice(0, 1)])
       expect(startOrder(selected).toSorted()).toEqual(selected.toSorted());
   });
 
   it('begins with the longest files, and keeps the heavy ones apart', () => {
     const order = startOrder(files);
-    expect(order.slice(0, LONGEST.length)).toEqual(LONGEST);
-    expect(order.filter((file) => HEAVY.includes(file))).toEqual(HEAVY);
-    for (const file of HEAVY) expect(HEAVY).not.toContain(order[order.indexOf(file) + 1]);
+    expect(order.slice(0, SLOWEST_FILES.length)).toEqual(SLOWEST_FILES);
+    expect(order.filter((file) => CPU_HEAVY_FILES.includes(file))).toEqual(CPU_HEAVY_FILES);
+    for (const file of CPU_HEAVY_FILES)
+      expect(CPU_HEAVY_FILES).not.toContain(order[order.indexOf(file) + 1]);
   });
 });

@@ -5,7 +5,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, expect, it, vi } from 'vitest';
 import { root } from '../../scripts/setup/paths.mjs';
-import { BY_NAME, WHOLE } from '../../scripts/test/expectations.mjs';
+import { CHECK_FILES, CHECK_TITLES } from '../../scripts/test/expectations.mjs';
 import { isReseeded, testFiles, tierOf } from '../../scripts/test/tiers.mjs';
 import { sample } from '../support/sample.ts';
 
@@ -54,7 +54,7 @@ it('the soak tier repeats the property tests of other tiers', () => {
 
 it('the tests that `npm run check` selects exist, because vitest ignores a filter that matches nothing', () => {
   const files = testFiles();
-  expect(WHOLE.filter((path) => !files.some((file) => file.startsWith(path)))).toEqual([]);
-  for (const [file, name] of Object.entries(BY_NAME))
+  expect(CHECK_FILES.filter((path) => !files.some((file) => file.startsWith(path)))).toEqual([]);
+  for (const [file, name] of Object.entries(CHECK_TITLES))
     expect(readFileSync(join(root, file), 'utf8')).toContain(name);
 });

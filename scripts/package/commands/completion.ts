@@ -1,10 +1,10 @@
 // Completion of the command line in bash, written from the table of commands.
 
-import { allOf, type CommandText } from './tree.ts';
+import { type CommandText, flattenCommands } from './tree.ts';
 
 /** The script that bash-completion loads when somebody first presses Tab after `hedgerow`. */
 export function bashCompletion(program: CommandText): string {
-  const all = allOf(program);
+  const all = flattenCommands(program);
   const paths = all.slice(1).map(({ words }) => `' ${words.join(' ')}'`);
   const cases = all.map((command) => {
     const next = [...command.commands.map(({ words }) => words.at(-1)), ...longOptions(command)];
@@ -21,16 +21,16 @@ _hedgerow() {
   done
   COMPREPLY=()
   case \${COMP_WORDS[COMP_CWORD - 1]} in
-    ${withValue(all, (value) => value === 'file')})
+    ${optionPattern(all, (value) => value === 'file')})
       compopt -o filenames 2>/dev/null
       mapfile -t COMPREPLY < <(compgen -f -- "$word")
       return ;;
-    ${withValue(all, (value) => value === 'dir')})
+    ${optionPattern(all, (value) => value === 'dir')})
       compopt -o filenames 2>/dev/null
       mapfile -t COMPREPLY < <(compgen -d -- "$word")
       return ;;
     # The values of these options cannot be completed.
-    ${withValue(all, (value) => value !== 'file' && value !== 'dir')}) return ;;
+    ${optionPattern(all, (value) => value !== 'file' && value !== 'dir')}) return ;;
   esac
   case $path in
 ${cases.join('\n')}
@@ -46,8 +46,8 @@ function longOptions({ options }: CommandText): readonly string[] {
 }
 
 /** Options with such a value, as a pattern of `case`. */
-function withValue(all: readonly CommandText[], isSuch: (value: string) => boolean): string {
+function optionPattern(all: readonly CommandText[], matches: (value: string) => boolean): string {
   const options = all.flatMap((command) => command.options);
-  const found = options.filter(({ value }) => value !== undefined && isSuch(value));
+  const found = options.filter(({ value }) => value !== undefined && matches(value));
   return [...new Set(found.map(({ long }) => long))].sort().join(' | ');
 }

@@ -1,7 +1,7 @@
 // A sample configuration file, generated from the table of options. Every line is commented out.
 
 import { allOptions } from '../../../packages/node-agent/src/cli/config/index.ts';
-import { helpOf } from './helpOf.ts';
+import { helpWithDefault } from './helpOf.ts';
 
 /** The text of the sample configuration in share/doc. */
 export function exampleConfiguration(): string {
@@ -11,7 +11,7 @@ export function exampleConfiguration(): string {
     .map((option) => {
       const { key, kind, value = '' } = option;
       const example = kind === 'list' ? `[${value}]` : value;
-      return `\n# ${helpOf(option)}\n#${key}: ${example}\n`;
+      return `\n# ${helpWithDefault(option)}\n#${key}: ${example}\n`;
     });
   return `# Options of Hedgerow on this node: see hedgerow-config(5). A flag or a variable such as HEDGEROW_LISTEN overrides
 # this file. After a change: systemctl restart hedgerow

@@ -3,7 +3,7 @@
 import { defaultText, type OptionSpec } from '../../../packages/node-agent/src/cli/config/index.ts';
 
 /** `failure domain of this node (default: none)` */
-export function helpOf(option: OptionSpec): string {
-  const standard = defaultText(option);
-  return standard === undefined ? option.help : `${option.help} (default: ${standard})`;
+export function helpWithDefault(option: OptionSpec): string {
+  const defaultValue = defaultText(option);
+  return defaultValue === undefined ? option.help : `${option.help} (default: ${defaultValue})`;
 }

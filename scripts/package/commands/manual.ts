@@ -3,22 +3,25 @@
 
 import { allOptions, envVariableName } from '../../../packages/node-agent/src/cli/config/index.ts';
 import { exitCodes } from '../../../packages/node-agent/src/cli/exitCodes.ts';
-import { helpOf } from './helpOf.ts';
+import { helpWithDefault } from './helpOf.ts';
 import { type CommandText, commonOptions, type OptionText } from './tree.ts';
 
 /** Who made a page, and when: `date` as 2026-01-31. */
-export interface Edition {
+export interface ReleaseInfo {
   readonly version: string;
   readonly date: string;
 }
 
 /** The pages by their file names, such as `hedgerow-token.1`. */
-export function manualPages(program: CommandText, edition: Edition): ReadonlyMap<string, string> {
+export function manualPages(
+  program: CommandText,
+  release: ReleaseInfo,
+): ReadonlyMap<string, string> {
   const common = commonOptions(program);
-  const pages = program.commands.map((command) => commandPage(command, common, edition));
+  const pages = program.commands.map((command) => commandPage(command, common, release));
   return new Map([
-    ['hedgerow.1', programPage(program, common, edition)],
-    ['hedgerow-config.5', configurationPage(edition)],
+    ['hedgerow.1', programPage(program, common, release)],
+    ['hedgerow-config.5', configurationPage(release)],
     ...pages,
   ]);
 }
@@ -26,10 +29,10 @@ export function manualPages(program: CommandText, edition: Edition): ReadonlyMap
 function programPage(
   program: CommandText,
   common: readonly OptionText[],
-  edition: Edition,
+  release: ReleaseInfo,
 ): string {
   const { commands, help } = program;
-  return page('HEDGEROW', 1, edition, `hedgerow \\- ${plain(help)}`, [
+  return page('HEDGEROW', 1, release, `hedgerow \\- ${escapeRoff(help)}`, [
     '.SH SYNOPSIS',
     '.B hedgerow',
     '.I command',
@@ -52,26 +55,29 @@ function programPage(
 function commandPage(
   command: CommandText,
   common: readonly OptionText[],
-  edition: Edition,
+  release: ReleaseInfo,
 ): readonly [string, string] {
   const name = `hedgerow-${command.words.join('-')}`;
   const isCommon = ({ flags }: OptionText) => common.some((option) => option.flags === flags);
   const sections = [command, ...command.commands].flatMap(({ usage, help, options }) => [
-    `.SS "${plain(usage)}"`,
+    `.SS "${escapeRoff(usage)}"`,
     `${sentence(help)}`,
     ...options.filter((option) => !isCommon(option)).flatMap(optionItem),
   ]);
   const body = ['.SH DESCRIPTION', ...sections, '.SH SEE ALSO', 'Options that all commands take:'];
-  const text = page(name.toUpperCase(), 1, edition, `${literal(name)} \\- ${plain(command.help)}`, [
-    ...body,
-    '.BR hedgerow (1)',
-  ]);
+  const text = page(
+    name.toUpperCase(),
+    1,
+    release,
+    `${escapeLiteral(name)} \\- ${escapeRoff(command.help)}`,
+    [...body, '.BR hedgerow (1)'],
+  );
   return [`${name}.1`, text];
 }
 
-function configurationPage(edition: Edition): string {
+function configurationPage(release: ReleaseInfo): string {
   const name = 'hedgerow\\-config \\- the configuration file of Hedgerow';
-  return page('HEDGEROW-CONFIG', 5, edition, name, [
+  return page('HEDGEROW-CONFIG', 5, release, name, [
     '.SH DESCRIPTION',
     '.I /etc/hedgerow/config.yaml',
     'has a line',
@@ -82,7 +88,7 @@ function configurationPage(edition: Edition): string {
     ...allOptions.flatMap((option) =>
       item(
         `${option.key}: ${option.value ?? 'true'}`,
-        `${helpOf(option)}; ${envVariableName(option.key)}`,
+        `${helpWithDefault(option)}; ${envVariableName(option.key)}`,
       ),
     ),
     '.SH SEE ALSO',
@@ -93,11 +99,11 @@ function configurationPage(edition: Edition): string {
 function page(
   title: string,
   section: number,
-  { version, date }: Edition,
+  { version, date }: ReleaseInfo,
   name: string,
   lines: readonly string[],
 ): string {
-  const head = `.TH ${literal(title)} ${section} "${date}" "Hedgerow ${version}" "Hedgerow"`;
+  const head = `.TH ${escapeLiteral(title)} ${section} "${date}" "Hedgerow ${version}" "Hedgerow"`;
   // Options are long words: neither broken nor spread over the line.
   return `${[head, '.nh', '.ad l', '.SH NAME', name, ...lines].join('\n')}\n`;
 }
@@ -107,15 +113,15 @@ function optionItem({ flags, help }: OptionText): readonly string[] {
 }
 
 function item(term: string, help: string): readonly string[] {
-  return ['.TP', `\\fB${literal(term)}\\fR`, sentence(help)];
+  return ['.TP', `\\fB${escapeLiteral(term)}\\fR`, sentence(help)];
 }
 
 function sentence(text: string): string {
-  return plain(/[.!?]$/.test(text) ? text : `${text}.`);
+  return escapeRoff(/[.!?]$/.test(text) ? text : `${text}.`);
 }
 
 /** Text that means itself: no escapes, no request at the beginning of a line. */
-function plain(text: string): string {
+function escapeRoff(text: string): string {
   return (
     text
       .replaceAll('\\', '\\e')
@@ -128,6 +134,6 @@ function plain(text: string): string {
 }
 
 /** The same for what people type: a hyphen stays one when it is copied. */
-function literal(text: string): string {
-  return plain(text).replaceAll('-', '\\-');
+function escapeLiteral(text: string): string {
+  return escapeRoff(text).replaceAll('-', '\\-');
 }

@@ -55,13 +55,15 @@ function describe(command: Command, words: readonly string[]): CommandText {
 }
 
 /** The command and all below it. */
-export function allOf(command: CommandText): readonly CommandText[] {
-  return [command, ...command.commands.flatMap(allOf)];
+export function flattenCommands(command: CommandText): readonly CommandText[] {
+  return [command, ...command.commands.flatMap(flattenCommands)];
 }
 
 /** Options that every command takes which does something itself. */
 export function commonOptions(program: CommandText): readonly OptionText[] {
-  const [first, ...others] = allOf(program).filter(({ commands }) => commands.length === 0);
+  const [first, ...others] = flattenCommands(program).filter(
+    ({ commands }) => commands.length === 0,
+  );
   const isCommon = ({ flags }: OptionText) =>
     others.every(({ options }) => options.some((option) => option.flags === flags));
   return first?.options.filter(isCommon) ?? [];

@@ -16,7 +16,7 @@ import { Failure } from '../../setup/progress.mjs';
 import { fetchNode } from '../../setup/tools.mjs';
 import type { Target } from '../targets.ts';
 import { commonLicences, type DebianFiles, debianFiles, runtimePackages } from './debianFiles.ts';
-import type { Part } from './parts.ts';
+import type { Component } from './parts.ts';
 
 /** Programs: where Debian has them, and where they are here. */
 const programs: Readonly<Record<string, string>> = {
@@ -33,34 +33,43 @@ const programs: Readonly<Record<string, string>> = {
 const plugins = ['bandwidth', 'bridge', 'host-local', 'loopback', 'macvlan', 'portmap', 'ptp'];
 
 /** Libraries that Hedgerow brings itself. */
-const brought: ReadonlySet<string> = new Set(['libgcc_s.so.1', 'libstdc++.so.6']);
+const bundledLibraries: ReadonlySet<string> = new Set(['libgcc_s.so.1', 'libstdc++.so.6']);
 
 /** Lays it into `root`, an existing folder, and gives what it is made of. */
-export async function layBaseSystem(root: string, target: Target): Promise<readonly Part[]> {
+export async function installBaseSystem(
+  root: string,
+  target: Target,
+): Promise<readonly Component[]> {
   const debian = await debianFiles(target);
-  const put = (from: string, to: string, mode: number): void => {
+  const installFile = (from: string, to: string, mode: number): void => {
     mkdirSync(dirname(join(root, to)), { recursive: true });
     copyFileSync(from, join(root, to));
     chmodSync(join(root, to), mode);
   };
-  const started = Object.keys(programs).map((path) => join(debian.root, path));
-  for (const [from, to] of Object.entries(programs)) put(join(debian.root, from), to, 0o755);
+  const executables = Object.keys(programs).map((path) => join(debian.root, path));
+  for (const [from, to] of Object.entries(programs))
+    installFile(join(debian.root, from), to, 0o755);
   symlinkSync('dash', join(root, 'bin', 'sh'));
-  const extensions = layIptables(root, debian, target);
+  const extensions = installIptables(root, debian, target);
   const node = join(await fetchNode('linux', target.arch, ''), 'bin', 'node');
-  for (const [name, path] of librariesOf([node, ...started, ...extensions], debian, target))
-    put(path, `lib/${target.triplet}/${name}`, 0o755);
-  put(join(debian.root, 'lib', target.triplet, loaderName(target)), target.loader.slice(1), 0o755);
+  for (const [name, path] of librariesOf([node, ...executables, ...extensions], debian, target))
+    installFile(path, `lib/${target.triplet}/${name}`, 0o755);
+  installFile(
+    join(debian.root, 'lib', target.triplet, loaderName(target)),
+    target.loader.slice(1),
+    0o755,
+  );
   for (const folder of ['dev', 'etc', 'proc', 'run', 'sys', 'tmp', 'var/cache', 'var/lib'])
     mkdirSync(join(root, folder), { recursive: true });
   // Runtimes name network namespaces by the older path.
   symlinkSync('../run', join(root, 'var', 'run'));
   const parts = debian.parts.filter(({ name }) => !runtimePackages.includes(name));
   for (const { name, licences } of parts)
-    for (const text of licences) put(text, `usr/share/doc/${name}/copyright`, 0o644);
-  const texts = await commonLicences(target);
-  for (const name of readdirSync(texts))
-    put(join(texts, name), `usr/share/common-licenses/${name}`, 0o644);
+    for (const licenceFile of licences)
+      installFile(licenceFile, `usr/share/doc/${name}/copyright`, 0o644);
+  const licenceDir = await commonLicences(target);
+  for (const name of readdirSync(licenceDir))
+    installFile(join(licenceDir, name), `usr/share/common-licenses/${name}`, 0o644);
   return parts;
 }
 
@@ -68,7 +77,11 @@ export async function layBaseSystem(root: string, target: Target): Promise<reado
  * Lays the commands of both iptables backends and their extensions, and returns the extensions' files. There is no
  * plain `iptables`, which makes the agent look for the backends that the host uses.
  */
-function layIptables(root: string, debian: DebianFiles, { triplet }: Target): readonly string[] {
+function installIptables(
+  root: string,
+  debian: DebianFiles,
+  { triplet }: Target,
+): readonly string[] {
   for (const backend of ['legacy', 'nft'])
     for (const program of [`iptables-${backend}`, `ip6tables-${backend}`])
       for (const command of [program, `${program}-save`, `${program}-restore`])
@@ -81,7 +94,7 @@ function layIptables(root: string, debian: DebianFiles, { triplet }: Target): re
 }
 
 /** Lays the standard plugins beside ours, where `hedgerow install` finds them, and gives what they are made of. */
-export async function layPlugins(root: string, target: Target): Promise<readonly Part[]> {
+export async function installPlugins(root: string, target: Target): Promise<readonly Component[]> {
   const debian = await debianFiles(target, 'plugins');
   for (const name of plugins) {
     const to = join(root, 'usr/lib/cni', name);
@@ -91,7 +104,7 @@ export async function layPlugins(root: string, target: Target): Promise<readonly
   for (const { name, licences } of debian.parts) {
     const folder = join(root, 'usr/share/doc', name);
     mkdirSync(folder, { recursive: true });
-    for (const text of licences) copyFileSync(text, join(folder, 'copyright'));
+    for (const licenceFile of licences) copyFileSync(licenceFile, join(folder, 'copyright'));
   }
   return debian.parts;
 }
@@ -109,11 +122,11 @@ function librariesOf(
   const found = new Map<string, string>();
   const queue = [...files];
   for (const file of queue) {
-    const shown = execFileSync('readelf', ['--dynamic', '--wide', file], { encoding: 'utf8' });
-    for (const [, name = ''] of shown.matchAll(/\(NEEDED\).*\[(.+)\]/g)) {
-      if (found.has(name) || brought.has(name)) continue;
-      const places = ['lib', 'usr/lib'].map((folder) => join(root, folder, triplet, name));
-      const path = places.find((place) => existsSync(place));
+    const output = execFileSync('readelf', ['--dynamic', '--wide', file], { encoding: 'utf8' });
+    for (const [, name = ''] of output.matchAll(/\(NEEDED\).*\[(.+)\]/g)) {
+      if (found.has(name) || bundledLibraries.has(name)) continue;
+      const candidates = ['lib', 'usr/lib'].map((folder) => join(root, folder, triplet, name));
+      const path = candidates.find((candidate) => existsSync(candidate));
       if (path === undefined) throw new Failure(`${file} needs ${name}, which no package provides`);
       found.set(name, path);
       queue.push(path);

@@ -8,9 +8,9 @@ import { join } from 'node:path';
 import { openApt } from '../../setup/apt.mjs';
 import { moveIntoCache } from '../../setup/moveIntoCache.mjs';
 import { cache } from '../../setup/paths.mjs';
-import { quiet, step } from '../../setup/progress.mjs';
+import { runQuietly, step } from '../../setup/progress.mjs';
 import type { Target } from '../targets.ts';
-import type { Part } from './parts.ts';
+import type { Component } from './parts.ts';
 
 /** Packages whose files Node needs beside a C library. */
 export const runtimePackages: readonly string[] = ['libgcc-s1', 'libstdc++6'];
@@ -52,7 +52,7 @@ interface PackageSet {
 }
 
 /** What is kept together. */
-const shelves = {
+const packageSets = {
   system: {
     suite: 'bookworm',
     packages: [...runtimePackages, ...imagePackages],
@@ -64,26 +64,26 @@ const shelves = {
 } as const satisfies Readonly<Record<string, PackageSet>>;
 
 /** A part as the cache stores it: without paths, so that the cache can be moved. */
-type Listed = Omit<Part, 'licences'>;
+type CachedComponent = Omit<Component, 'licences'>;
 
-/** Part of a cached folder's name. Raise it when `Listed` changes. */
+/** Part of a cached folder's name. Raise it when `CachedComponent` changes. */
 const cacheFormat = 2;
 
 /** Unpacked packages. */
 export interface DebianFiles {
   /** All of them in one tree. */
   readonly root: string;
-  readonly parts: readonly Part[];
+  readonly parts: readonly Component[];
 }
 
 /** Fetches and unpacks them, unless that was done before. Throws a Failure that says why not. */
 export async function debianFiles(
   { debian }: Target,
-  name: keyof typeof shelves = 'system',
+  name: keyof typeof packageSets = 'system',
 ): Promise<DebianFiles> {
-  const packageSet: PackageSet = shelves[name];
-  const print = createHash('sha256').update(packageSet.packages.join()).digest('hex').slice(0, 8);
-  const folder = join(cache, 'package', `${packageSet.suite}-${debian}-${print}-${cacheFormat}`);
+  const packageSet: PackageSet = packageSets[name];
+  const hash = createHash('sha256').update(packageSet.packages.join()).digest('hex').slice(0, 8);
+  const folder = join(cache, 'package', `${packageSet.suite}-${debian}-${hash}-${cacheFormat}`);
   if (!existsSync(folder)) {
     const [first] = packageSet.packages;
     await step(`fetching ${first} and related packages for ${debian} from Debian`, () =>
@@ -91,8 +91,11 @@ export async function debianFiles(
     );
   }
   const root = join(folder, 'root');
-  const listed: readonly Listed[] = JSON.parse(readFileSync(join(folder, 'parts.json'), 'utf8'));
-  const licenceOf = ({ name }: Listed): string => join(root, 'usr/share/doc', name, 'copyright');
+  const listed: readonly CachedComponent[] = JSON.parse(
+    readFileSync(join(folder, 'parts.json'), 'utf8'),
+  );
+  const licenceOf = ({ name }: CachedComponent): string =>
+    join(root, 'usr/share/doc', name, 'copyright');
   return { root, parts: listed.map((part) => ({ ...part, licences: [licenceOf(part)] })) };
 }
 
@@ -106,29 +109,29 @@ async function fetchFiles(
   arch: string,
   folder: string,
 ): Promise<void> {
-  const aside = `${folder}.${process.pid}`;
-  const root = join(aside, 'root');
-  const download = join(aside, 'download');
+  const tempDir = `${folder}.${process.pid}`;
+  const root = join(tempDir, 'root');
+  const download = join(tempDir, 'download');
   try {
     const apt = await openApt(download, { type: 'deb', suite, arch });
     await apt('download', ...packages, ...(licences === '' ? [] : [licences]));
     mkdirSync(root, { recursive: true });
     const archives = readdirSync(download).filter((name) => name.endsWith('.deb'));
-    const parts: Listed[] = [];
+    const parts: CachedComponent[] = [];
     for (const archive of archives.sort()) {
       const path = join(download, archive);
-      await quiet('dpkg-deb', ['--extract', path, root]);
+      await runQuietly('dpkg-deb', ['--extract', path, root]);
       if (licences === '' || !archive.startsWith(licences)) parts.push(describe(path, arch));
     }
-    writeFileSync(join(aside, 'parts.json'), JSON.stringify(parts));
+    writeFileSync(join(tempDir, 'parts.json'), JSON.stringify(parts));
     rmSync(download, { recursive: true });
-    moveIntoCache(aside, folder);
+    moveIntoCache(tempDir, folder);
   } finally {
-    rmSync(aside, { recursive: true, force: true });
+    rmSync(tempDir, { recursive: true, force: true });
   }
 }
 
-function describe(archive: string, arch: string): Listed {
+function describe(archive: string, arch: string): CachedComponent {
   const fieldOf = (field: string): string =>
     execFileSync('dpkg-deb', ['--show', `--showformat=\${${field}}`, archive], {
       encoding: 'utf8',

@@ -8,7 +8,7 @@ import { root } from '../../setup/paths.mjs';
 const relativeLink = /\[([^[\]]+)\]\(([\w./-]+)(?:#[\w-]+)?\)/g;
 
 /** Copies `docs/` and the README into `folder`. Runbooks link to the other pages, so all of them are included. */
-export function layDocs(folder: string): void {
+export function installDocs(folder: string): void {
   const installed = new Set(globSync(['README.md', 'docs/**/*.*'], { cwd: root }));
   for (const path of installed) {
     const target = join(folder, path);

@@ -22,9 +22,9 @@ const privateYjs: Plugin = {
   },
 };
 
-/** Writes `dist/npm/library` below `top`, from the built `@hedgerow/node-agent`. */
-export async function layNpmLibrary(top: string): Promise<void> {
-  const outdir = join(top, 'dist', 'npm', 'library');
+/** Writes `dist/npm/library` below `packageRoot`, from the built `@hedgerow/node-agent`. */
+export async function writeNpmLibrary(packageRoot: string): Promise<void> {
+  const outdir = join(packageRoot, 'dist', 'npm', 'library');
   const { metafile } = await build({
     absWorkingDir: root,
     entryPoints: [join(agentBundle, 'index.js')],
@@ -56,20 +56,20 @@ export async function layNpmLibrary(top: string): Promise<void> {
 /** Copies a declaration file and all that it imports, and makes every import relative. */
 function copyDeclarations(entry: string, folder: string): void {
   // npm may leave a folder named node_modules out of a package.
-  const copyOf = (file: string): string =>
+  const targetPath = (file: string): string =>
     join(folder, relative(packages, file).replace(/^[^/]+\/node_modules\//, ''));
   const specifiers = /(?<=(?:from |import[ (])['"])[^'"\n]+/g;
   const files = new Set([entry]);
   for (const file of files) {
-    const place = dirname(copyOf(file));
+    const dir = dirname(targetPath(file));
     const text = readFileSync(file, 'utf8').replace(specifiers, (specifier) => {
       const imported = declarationOf(specifier, file);
       if (imported === undefined) return specifier;
       files.add(imported);
-      return `./${relative(place, copyOf(imported)).replace(/\.d\.(c?)ts$/, '.$1js')}`;
+      return `./${relative(dir, targetPath(imported)).replace(/\.d\.(c?)ts$/, '.$1js')}`;
     });
-    mkdirSync(place, { recursive: true });
-    writeFileSync(copyOf(file), text.replace(/^\/\/# sourceMappingURL=.*/m, ''));
+    mkdirSync(dir, { recursive: true });
+    writeFileSync(targetPath(file), text.replace(/^\/\/# sourceMappingURL=.*/m, ''));
   }
 }
 
@@ -80,12 +80,12 @@ function declarationOf(specifier: string, importer: string): string | undefined 
     return [path.replace(/\.(c?)[jt]s$/, '.d.$1ts'), `${path}.d.ts`].find(existsSync);
   }
   const [, name = '', subpath] = /^((?:@[^/]+\/)?[^/]+)(.*)$/.exec(specifier) ?? [];
-  const places =
+  const candidates =
     name === '@hedgerow/core'
       ? ['core']
       : [`core/node_modules/${name}`, `node-agent/node_modules/${name}`];
-  const home = places.map((place) => join(packages, place)).find(existsSync);
-  if (home === undefined) return undefined;
-  const { exports, types } = JSON.parse(readFileSync(join(home, 'package.json'), 'utf8'));
-  return join(home, exports ? exports[`.${subpath}`].types : types);
+  const packageDir = candidates.map((dir) => join(packages, dir)).find(existsSync);
+  if (packageDir === undefined) return undefined;
+  const { exports, types } = JSON.parse(readFileSync(join(packageDir, 'package.json'), 'utf8'));
+  return join(packageDir, exports ? exports[`.${subpath}`].types : types);
 }

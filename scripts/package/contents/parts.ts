@@ -2,14 +2,14 @@
 
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Part } from '../../build/licences.ts';
+import type { Component } from '../../build/licences.ts';
 import { findQuickJs } from '../../plugin/quickjs.mjs';
 import { Failure } from '../../setup/progress.mjs';
 
-export { bundledPackages, licenceTexts, type Part } from '../../build/licences.ts';
+export { bundledPackages, type Component, licenceTexts } from '../../build/licences.ts';
 
 /** The engine and the C library that the plugin is linked with. */
-export async function pluginParts(): Promise<readonly Part[]> {
+export async function pluginComponents(): Promise<readonly Component[]> {
   const { parts } = await findQuickJs();
   if (parts === undefined) {
     throw new Failure(
@@ -27,7 +27,7 @@ export async function pluginParts(): Promise<readonly Part[]> {
 }
 
 /** Node, out of the folder of its package. */
-export function nodePart(folder: string): Part {
+export function nodeComponent(folder: string): Component {
   const { version } = JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8'));
   const licence = join(folder, 'LICENSE');
   if (!existsSync(licence)) throw new Failure(`${licence} is missing: remove ${folder}`);

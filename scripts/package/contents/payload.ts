@@ -19,39 +19,50 @@ import { manualPages } from '../commands/manual.ts';
 import { readCommands } from '../commands/tree.ts';
 import type { Target } from '../targets.ts';
 import { commonLicences, debianFiles, runtimePackages } from './debianFiles.ts';
-import { layDocs } from './docs.ts';
-import { bundledPackages, licenceTexts, nodePart, type Part, pluginParts } from './parts.ts';
-import { billOfMaterials, type Subject } from './sbom.ts';
+import { installDocs } from './docs.ts';
+import {
+  bundledPackages,
+  type Component,
+  licenceTexts,
+  nodeComponent,
+  pluginComponents,
+} from './parts.ts';
+import { billOfMaterials, type SbomSubject } from './sbom.ts';
 import { sourcesFile, sourcesNotice } from './sources.ts';
 
 /** Which build is packed. */
-export type Edition = Omit<Subject, 'arch'>;
+export type ReleaseInfo = Omit<SbomSubject, 'arch'>;
 
 /** Where the description of what is installed lies in the tree. */
-export const documents = 'share/doc/hedgerow';
+export const docDir = 'share/doc/hedgerow';
 
-/** Lays the tree below `top`, which is made, and gives what of others is in it. */
-export async function layPayload(
-  top: string,
+/** Lays the tree below `destDir`, which is made, and gives what of others is in it. */
+export async function writePayload(
+  destDir: string,
   target: Target,
-  edition: Edition,
-): Promise<readonly Part[]> {
+  release: ReleaseInfo,
+): Promise<readonly Component[]> {
   const node = await fetchNode('linux', target.arch, 'Check the network with `npm ping`.');
   const debian = await debianFiles(target);
   const gpl = join(await commonLicences(target), 'GPL-3');
   const runtime = debian.parts
     .filter(({ name }) => runtimePackages.includes(name))
     .map((part) => ({ ...part, licences: [...part.licences, gpl] }));
-  const parts = [nodePart(node), ...(await pluginParts()), ...runtime, ...bundledPackages()];
+  const parts = [
+    nodeComponent(node),
+    ...(await pluginComponents()),
+    ...runtime,
+    ...bundledPackages(),
+  ];
   const write = (path: string, text: string | Uint8Array, mode = 0o644): void => {
-    mkdirSync(dirname(join(top, path)), { recursive: true });
-    writeFileSync(join(top, path), text);
-    chmodSync(join(top, path), mode);
+    mkdirSync(dirname(join(destDir, path)), { recursive: true });
+    writeFileSync(join(destDir, path), text);
+    chmodSync(join(destDir, path), mode);
   };
   const copy = (from: string, path: string, mode = 0o644): void => {
-    mkdirSync(dirname(join(top, path)), { recursive: true });
-    copyFileSync(from, join(top, path));
-    chmodSync(join(top, path), mode);
+    mkdirSync(dirname(join(destDir, path)), { recursive: true });
+    copyFileSync(from, join(destDir, path));
+    chmodSync(join(destDir, path), mode);
   };
   write('bin/hedgerow', launcherText(target), 0o755);
   copy(join(node, 'bin/node'), 'lib/hedgerow/node', 0o755);
@@ -62,20 +73,23 @@ export async function layPayload(
   copy(builtProgram('hedgerow-ipam', target), 'lib/cni/hedgerow-ipam', 0o755);
   // Where Podman looks for drivers of networks, by the name that they are asked for.
   copy(builtProgram('hedgerow-netavark', target), 'lib/netavark/hedgerow', 0o755);
-  for (const unit of units) copy(fileOf(unit), `lib/systemd/system/${unit}`);
-  copy(fileOf('libpod-scope.conf'), 'lib/systemd/system/libpod-.scope.d/hedgerow.conf');
-  copy(fileOf('podman-restart.conf'), 'lib/systemd/system/podman-restart.service.d/hedgerow.conf');
+  for (const unit of units) copy(assetPath(unit), `lib/systemd/system/${unit}`);
+  copy(assetPath('libpod-scope.conf'), 'lib/systemd/system/libpod-.scope.d/hedgerow.conf');
   copy(
-    fileOf('systemd-resolved.conf'),
+    assetPath('podman-restart.conf'),
+    'lib/systemd/system/podman-restart.service.d/hedgerow.conf',
+  );
+  copy(
+    assetPath('systemd-resolved.conf'),
     'lib/systemd/system/systemd-resolved.service.d/hedgerow.conf',
   );
   // Where Docker looks for drivers.
-  copy(fileOf('hedgerow.spec'), 'lib/docker/plugins/hedgerow.spec');
-  writeTexts(write, edition);
-  layDocs(join(top, documents));
-  write(`${documents}/sbom.cdx.json`, billOfMaterials({ ...edition, arch: target.arch }, parts));
-  write(`${documents}/third-party-licences.gz`, packed(licenceTexts(parts)));
-  write(`${documents}/${sourcesFile}`, sourcesNotice(parts));
+  copy(assetPath('hedgerow.spec'), 'lib/docker/plugins/hedgerow.spec');
+  writeDocuments(write, release);
+  installDocs(join(destDir, docDir));
+  write(`${docDir}/sbom.cdx.json`, billOfMaterials({ ...release, arch: target.arch }, parts));
+  write(`${docDir}/third-party-licences.gz`, gzip(licenceTexts(parts)));
+  write(`${docDir}/${sourcesFile}`, sourcesNotice(parts));
   return parts;
 }
 
@@ -94,22 +108,25 @@ const units = [
 const libraries = 'lib/hedgerow/libraries';
 
 /** A file that is packed as it lies beside this program. */
-export function fileOf(name: string): string {
+export function assetPath(name: string): string {
   return fileURLToPath(new URL(`../files/${name}`, import.meta.url));
 }
 
-function writeTexts(write: (path: string, text: string | Uint8Array) => void, edition: Edition) {
+function writeDocuments(
+  write: (path: string, text: string | Uint8Array) => void,
+  release: ReleaseInfo,
+) {
   const program = readCommands();
-  const date = new Date(edition.date * 1000).toISOString().slice(0, 10);
-  for (const [name, text] of manualPages(program, { version: edition.version, date }))
-    write(`share/man/man${name.at(-1)}/${name}.gz`, packed(text));
+  const date = new Date(release.date * 1000).toISOString().slice(0, 10);
+  for (const [name, text] of manualPages(program, { version: release.version, date }))
+    write(`share/man/man${name.at(-1)}/${name}.gz`, gzip(text));
   write('share/bash-completion/completions/hedgerow', bashCompletion(program));
-  write(`${documents}/config.yaml`, exampleConfiguration());
-  write(`${documents}/LICENSE`, readFileSync(join(root, 'LICENSE')));
-  write(`${documents}/changelog.gz`, packed(readFileSync(join(root, 'CHANGELOG.md'), 'utf8')));
+  write(`${docDir}/config.yaml`, exampleConfiguration());
+  write(`${docDir}/LICENSE`, readFileSync(join(root, 'LICENSE')));
+  write(`${docDir}/changelog.gz`, gzip(readFileSync(join(root, 'CHANGELOG.md'), 'utf8')));
 }
 
-function packed(text: string): Uint8Array {
+function gzip(text: string): Uint8Array {
   return gzipSync(text, { level: 9 });
 }
 

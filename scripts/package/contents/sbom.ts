@@ -1,10 +1,10 @@
 // The bill of materials of a package: JSON as CycloneDX 1.5 has it.
 
 import { createHash } from 'node:crypto';
-import type { Part } from './parts.ts';
+import type { Component } from './parts.ts';
 
 /** What the list is about. */
-export interface Subject {
+export interface SbomSubject {
   readonly version: string;
   readonly arch: string;
   /** Seconds since 1970. */
@@ -13,8 +13,8 @@ export interface Subject {
 
 /** The text of the list. The same parts give the same text. The library has neither `arch` nor `date`. */
 export function billOfMaterials(
-  { version, arch, date }: Pick<Subject, 'version'> & Partial<Subject>,
-  parts: readonly Part[],
+  { version, arch, date }: Pick<SbomSubject, 'version'> & Partial<SbomSubject>,
+  parts: readonly Component[],
 ): string {
   const components = parts.map((part) => ({
     type: part.name === 'node' ? 'platform' : 'library',
@@ -24,28 +24,28 @@ export function billOfMaterials(
     ...(part.licence === undefined ? {} : { licenses: [{ expression: part.licence }] }),
     purl: part.purl,
   }));
-  const own =
+  const ownPurl =
     arch === undefined
       ? `pkg:npm/hedgerow@${version}`
       : `pkg:generic/hedgerow@${version}?arch=${arch}`;
   const bill = {
     bomFormat: 'CycloneDX',
     specVersion: '1.5',
-    serialNumber: `urn:uuid:${uuidOf(JSON.stringify([own, components]))}`,
+    serialNumber: `urn:uuid:${uuidOf(JSON.stringify([ownPurl, components]))}`,
     version: 1,
     metadata: {
       ...(date !== undefined && { timestamp: new Date(date * 1000).toISOString() }),
       component: {
         type: arch === undefined ? 'library' : 'application',
-        'bom-ref': own,
+        'bom-ref': ownPurl,
         name: 'hedgerow',
         version,
         licenses: [{ expression: 'Apache-2.0' }],
-        purl: own,
+        purl: ownPurl,
       },
     },
     components,
-    dependencies: [{ ref: own, dependsOn: parts.map(({ purl }) => purl) }],
+    dependencies: [{ ref: ownPurl, dependsOn: parts.map(({ purl }) => purl) }],
   };
   return `${JSON.stringify(bill, undefined, 2)}\n`;
 }

@@ -1,12 +1,12 @@
 // Tells the recipient of a package where the source of its Debian binaries is, which the GPL and the LGPL require.
 
-import type { Part } from './parts.ts';
+import type { Component } from './parts.ts';
 
 /** The name of the notice, in the folder of the documents. */
 export const sourcesFile = 'third-party-sources';
 
 /** The notice, with one line for each part that Debian built. */
-export function sourcesNotice(parts: readonly Part[]): string {
+export function sourcesNotice(parts: readonly Component[]): string {
   const row = (binary: string, source: string, version: string): string =>
     `${binary.padEnd(29)} ${source.padEnd(42)} ${version}`;
   const rows = parts.flatMap(({ name, source }) =>

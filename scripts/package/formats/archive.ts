@@ -20,7 +20,7 @@ export interface ArchiveOptions {
 }
 
 /** SHA-256 of an archive before and after it was packed, in hex. */
-export interface Sums {
+export interface Checksums {
   readonly plain: string;
   readonly packed: string;
 }
@@ -29,13 +29,13 @@ export interface Sums {
 export async function writeArchive(
   file: string,
   { folder, name, date, compression }: ArchiveOptions,
-): Promise<Sums> {
+): Promise<Checksums> {
   const owner = ['--owner=0', '--group=0', '--numeric-owner'];
   const order = ['--sort=name', `--mtime=@${date}`, '--format=gnu'];
   const tar = spawn('tar', [...order, ...owner, '-C', folder, '-cf', '-', name], {
     stdio: ['ignore', 'pipe', 'inherit'],
   });
-  const ended = new Promise<number | null>((resolve, reject) => {
+  const exitCode = new Promise<number | null>((resolve, reject) => {
     tar.on('error', reject);
     tar.on('close', resolve);
   });
@@ -44,12 +44,19 @@ export async function writeArchive(
   // Each chunk is a round trip to another thread: the default of 16 KiB makes thousands of them.
   const gzip = { level: compression, chunkSize: 1024 * 1024 };
   const pack = compression === undefined ? new PassThrough() : createGzip(gzip);
-  await pipeline(tar.stdout, hashing(plain), pack, hashing(packed), createWriteStream(file));
-  if ((await ended) !== 0) throw new Failure(`tar could not pack ${folder}; its output is above.`);
+  await pipeline(
+    tar.stdout,
+    hashingStream(plain),
+    pack,
+    hashingStream(packed),
+    createWriteStream(file),
+  );
+  if ((await exitCode) !== 0)
+    throw new Failure(`tar could not pack ${folder}; its output is above.`);
   return { plain: plain.digest('hex'), packed: packed.digest('hex') };
 }
 
-function hashing(hash: Hash): Transform {
+function hashingStream(hash: Hash): Transform {
   const through = new PassThrough();
   through.on('data', (chunk: Uint8Array) => hash.update(chunk));
   return through;

@@ -1,6 +1,6 @@
 // What every kind of package is made from.
 
-import type { Part } from '../contents/parts.ts';
+import type { Component } from '../contents/parts.ts';
 import type { Target } from '../targets.ts';
 
 /** One processor's tree, and how to pack it. */
@@ -11,7 +11,7 @@ export interface Build {
   readonly date: number;
   /** Everything that is installed, as below /usr. Its folder has the name of the archive. */
   readonly tree: string;
-  readonly parts: readonly Part[];
+  readonly parts: readonly Component[];
   /** A staging folder, which the caller removes. */
   readonly work: string;
   /** 0 (none) to 9. */

@@ -11,8 +11,8 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { join } from 'node:path';
-import { quiet } from '../../setup/progress.mjs';
-import { documents, fileOf } from '../contents/payload.ts';
+import { runQuietly } from '../../setup/progress.mjs';
+import { assetPath, docDir } from '../contents/payload.ts';
 import type { Build } from './build.ts';
 
 /** Scripts that dpkg runs: files/NAME. */
@@ -20,28 +20,34 @@ const scripts = ['preinst', 'postinst', 'prerm', 'postrm'];
 
 /** Writes the package. */
 export async function writeDebianPackage(file: string, build: Build): Promise<void> {
-  const top = join(build.work, 'debian');
-  const control = join(top, 'DEBIAN');
+  const packageRoot = join(build.work, 'debian');
+  const control = join(packageRoot, 'DEBIAN');
   mkdirSync(control, { recursive: true });
-  await quiet('cp', ['-al', build.tree, join(top, 'usr')]);
-  writeFileSync(join(top, 'usr', documents, 'copyright'), copyright);
-  mkdirSync(join(top, 'etc', 'hedgerow'), { recursive: true });
+  await runQuietly('cp', ['-al', build.tree, join(packageRoot, 'usr')]);
+  writeFileSync(join(packageRoot, 'usr', docDir, 'copyright'), copyright);
+  mkdirSync(join(packageRoot, 'etc', 'hedgerow'), { recursive: true });
   // This file must never change: dpkg would stop an upgrade or a rollback with a question on every host that has edited it.
-  writeFileSync(join(top, 'etc', 'hedgerow', 'config.yaml'), readFileSync(fileOf('config.yaml')));
+  writeFileSync(
+    join(packageRoot, 'etc', 'hedgerow', 'config.yaml'),
+    readFileSync(assetPath('config.yaml')),
+  );
   // Where containerd and Kubernetes look for plugins; Podman looks in /usr/lib/cni too.
-  mkdirSync(join(top, 'opt', 'cni', 'bin'), { recursive: true });
-  symlinkSync('/usr/lib/cni/hedgerow-ipam', join(top, 'opt', 'cni', 'bin', 'hedgerow-ipam'));
+  mkdirSync(join(packageRoot, 'opt', 'cni', 'bin'), { recursive: true });
+  symlinkSync(
+    '/usr/lib/cni/hedgerow-ipam',
+    join(packageRoot, 'opt', 'cni', 'bin', 'hedgerow-ipam'),
+  );
   for (const name of scripts) {
-    copyFileSync(fileOf(name), join(control, name));
+    copyFileSync(assetPath(name), join(control, name));
     chmodSync(join(control, name), 0o755);
   }
   writeFileSync(join(control, 'conffiles'), '/etc/hedgerow/config.yaml\n');
-  writeFileSync(join(control, 'control'), controlText(build, kibibytes(top)));
+  writeFileSync(join(control, 'control'), controlText(build, installedSizeKiB(packageRoot)));
   // Level 0 of xz still compresses, which takes seconds.
   const compressor = build.compression === 0 ? ['-Znone'] : ['-Zxz', `-z${build.compression}`];
-  const how = ['--root-owner-group', ...compressor];
+  const flags = ['--root-owner-group', ...compressor];
   const env = { ...process.env, SOURCE_DATE_EPOCH: `${build.date}` };
-  await quiet('dpkg-deb', [...how, '--build', top, file], { env });
+  await runQuietly('dpkg-deb', [...flags, '--build', packageRoot, file], { env });
 }
 
 /** wireguard-tools is only suggested, because it makes apt install a kernel on a host that has none of Debian's. */
@@ -71,7 +77,7 @@ third-party-licences.gz; sbom.cdx.json lists them.
 `;
 
 /** As dpkg counts: whole KiB a file, one for each folder. */
-function kibibytes(folder: string): number {
+function installedSizeKiB(folder: string): number {
   let sum = 0;
   for (const name of readdirSync(folder, { recursive: true, encoding: 'utf8' })) {
     const stat = lstatSync(join(folder, name));

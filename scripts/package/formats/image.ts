@@ -4,36 +4,36 @@
 import { createHash } from 'node:crypto';
 import { mkdirSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { quiet } from '../../setup/progress.mjs';
-import { layBaseSystem, layPlugins } from '../contents/baseSystem.ts';
-import { documents } from '../contents/payload.ts';
+import { runQuietly } from '../../setup/progress.mjs';
+import { installBaseSystem, installPlugins } from '../contents/baseSystem.ts';
+import { docDir } from '../contents/payload.ts';
 import { billOfMaterials } from '../contents/sbom.ts';
 import { sourcesFile, sourcesNotice } from '../contents/sources.ts';
-import { type Sums, writeArchive } from './archive.ts';
+import { type Checksums, writeArchive } from './archive.ts';
 import type { Build } from './build.ts';
 
 /** Writes the archive. */
 export async function writeImage(file: string, build: Build): Promise<void> {
   const root = join(build.work, 'image');
   mkdirSync(root);
-  await quiet('cp', ['-al', build.tree, join(root, 'usr')]);
-  const base = await layBaseSystem(root, build.target);
-  const all = [...build.parts, ...base, ...(await layPlugins(root, build.target))];
+  await runQuietly('cp', ['-al', build.tree, join(root, 'usr')]);
+  const base = await installBaseSystem(root, build.target);
+  const components = [...build.parts, ...base, ...(await installPlugins(root, build.target))];
   const replace = (name: string, text: string): void => {
-    const path = join(root, 'usr', documents, name);
+    const path = join(root, 'usr', docDir, name);
     // The file is a hard link that other packages share, so it must not be written in place.
     rmSync(path);
     writeFileSync(path, text);
   };
-  replace('sbom.cdx.json', billOfMaterials({ ...build, arch: build.target.arch }, all));
-  replace(sourcesFile, sourcesNotice(all));
+  replace('sbom.cdx.json', billOfMaterials({ ...build, arch: build.target.arch }, components));
+  replace(sourcesFile, sourcesNotice(components));
   const layout = join(build.work, 'layout');
   const blobs = join(layout, 'blobs', 'sha256');
   mkdirSync(blobs, { recursive: true });
   const { date, compression } = build;
-  const draft = join(blobs, 'layer');
-  const sums = await writeArchive(draft, { folder: root, name: '.', date, compression });
-  renameSync(draft, join(blobs, sums.packed));
+  const layerPath = join(blobs, 'layer');
+  const sums = await writeArchive(layerPath, { folder: root, name: '.', date, compression });
+  renameSync(layerPath, join(blobs, sums.packed));
   writeLayout(layout, build, sums);
   await writeArchive(file, { folder: layout, name: '.', date });
 }
@@ -42,7 +42,7 @@ export async function writeImage(file: string, build: Build): Promise<void> {
 function writeLayout(
   layout: string,
   { target, version, date }: Build,
-  { plain, packed }: Sums,
+  { plain, packed }: Checksums,
 ): void {
   const blobs = join(layout, 'blobs', 'sha256');
   const describe = (kind: string, digest: string) => ({

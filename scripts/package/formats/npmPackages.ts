@@ -12,11 +12,11 @@ import {
 import { join } from 'node:path';
 import { installEnvironment } from '../../setup/environment.mjs';
 import { root } from '../../setup/paths.mjs';
-import { quiet } from '../../setup/progress.mjs';
+import { runQuietly } from '../../setup/progress.mjs';
 import { fetchNode } from '../../setup/tools.mjs';
-import { layDocs } from '../contents/docs.ts';
-import { layNpmLibrary } from '../contents/npmLibrary.ts';
-import { layNpmPayload } from '../contents/npmPayload.ts';
+import { installDocs } from '../contents/docs.ts';
+import { writeNpmLibrary } from '../contents/npmLibrary.ts';
+import { writeNpmPayload } from '../contents/npmPayload.ts';
 import { builtProgram } from '../contents/payload.ts';
 import { writeArchive } from './archive.ts';
 import type { Build } from './build.ts';
@@ -24,14 +24,14 @@ import type { Build } from './build.ts';
 /** Writes the package `hedgerow` with the programs. npm refuses to install it on another system or processor. */
 export async function writeProgramsTarball(file: string, build: Build): Promise<void> {
   const { target, date, compression } = build;
-  const top = join(build.work, 'package');
-  layNpmPayload(top, {
+  const packageRoot = join(build.work, 'package');
+  writeNpmPayload(packageRoot, {
     node: await fetchNode('linux', target.arch, ''),
     programOf: (name) => builtProgram(name, target),
     parts: build.parts,
   });
   const { bin } = manifestOf('.');
-  await layPackage(top, { bin, os: ['linux'], cpu: [target.arch], libc: ['glibc'] });
+  await writeCommonFiles(packageRoot, { bin, os: ['linux'], cpu: [target.arch], libc: ['glibc'] });
   await writeArchive(file, { folder: build.work, name: 'package', date, compression });
 }
 
@@ -39,15 +39,15 @@ export async function writeProgramsTarball(file: string, build: Build): Promise<
 export async function packLibrary(out: string): Promise<string> {
   const { version, engines } = manifestOf('packages/node-agent');
   const file = join(out, `hedgerow-library-${version}.tgz`);
-  const work = mkdtempSync(join(out, '.library-'));
+  const workDir = mkdtempSync(join(out, '.library-'));
   try {
-    await layPackage(work, { engines });
-    layDocs(join(work, 'dist/npm'));
-    const [packed = ''] = await npmPack([work], work);
+    await writeCommonFiles(workDir, { engines });
+    installDocs(join(workDir, 'dist/npm'));
+    const [packed = ''] = await npmPack([workDir], workDir);
     renameSync(packed, file);
     return file;
   } finally {
-    rmSync(work, { recursive: true });
+    rmSync(workDir, { recursive: true });
   }
 }
 
@@ -58,13 +58,13 @@ export async function packLibraries(out: string): Promise<readonly string[]> {
 }
 
 /** Writes what every package `hedgerow` has: the library, a README, the licence, and a manifest without scripts or dependencies. */
-async function layPackage(top: string, moreFields: object): Promise<void> {
-  await layNpmLibrary(top);
+async function writeCommonFiles(packageRoot: string, moreFields: object): Promise<void> {
+  await writeNpmLibrary(packageRoot);
   const { name, version, description, license, type, main, types } = manifestOf('.');
   const manifest = { name, version, description, license, type, main, types, ...moreFields };
-  writeFileSync(join(top, 'package.json'), `${JSON.stringify(manifest, undefined, 2)}\n`);
-  copyFileSync(join(root, 'LICENSE'), join(top, 'LICENSE'));
-  copyFileSync(join(root, 'scripts/package/files/npm-readme.md'), join(top, 'README.md'));
+  writeFileSync(join(packageRoot, 'package.json'), `${JSON.stringify(manifest, undefined, 2)}\n`);
+  copyFileSync(join(root, 'LICENSE'), join(packageRoot, 'LICENSE'));
+  copyFileSync(join(root, 'scripts/package/files/npm-readme.md'), join(packageRoot, 'README.md'));
 }
 
 function manifestOf(folder: string): Readonly<Record<string, unknown>> {
@@ -73,7 +73,7 @@ function manifestOf(folder: string): Readonly<Record<string, unknown>> {
 
 async function npmPack(folders: readonly string[], out: string): Promise<readonly string[]> {
   const args = ['pack', '--silent', '--pack-destination', out, ...folders];
-  const output: string = await quiet('npm', args, {
+  const output: string = await runQuietly('npm', args, {
     cwd: root,
     env: installEnvironment(process.env),
   });
