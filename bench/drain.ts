@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type Agent, must } from '@hedgerow/node-agent';
 import { createCleanup } from '../tests/support/cleanup.ts';
-import { enter, found, quickOptions } from '../tests/support/embedded.ts';
+import { foundAndStart, joinAndStart, quickOptions } from '../tests/support/embedded.ts';
 import { createHome } from '../tests/support/testNode.ts';
 import { until } from '../tests/support/until.ts';
 import { createSection, describeDateAndLoad, describeMachine, median } from './page.ts';
@@ -39,14 +39,14 @@ try {
   const conditions = describeDateAndLoad();
   const home = createHome(cleanup);
   const optionsOf = (name: string) => ({ ...quickOptions(home, name), tuning: {} });
-  const operator = await found(
+  const operator = await foundAndStart(
     cleanup,
     optionsOf('operator'),
     'single=10.8.0.0/28,block=32,range=10.8.0.5,cooldown=30s',
   );
   await operator.untilReady();
   async function join(name: string): Promise<Agent> {
-    const agent = await enter(cleanup, optionsOf(name), must(operator.createToken()));
+    const agent = await joinAndStart(cleanup, optionsOf(name), must(operator.createToken()));
     await agent.untilReady();
     return agent;
   }

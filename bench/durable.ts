@@ -5,7 +5,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { must } from '@hedgerow/node-agent';
 import { createCleanup } from '../tests/support/cleanup.ts';
-import { enter, found, quickOptions, start } from '../tests/support/embedded.ts';
+import { foundAndStart, joinAndStart, quickOptions, start } from '../tests/support/embedded.ts';
 import { createHome } from '../tests/support/testNode.ts';
 import { until } from '../tests/support/until.ts';
 import { createSection, describeMachine } from './page.ts';
@@ -29,10 +29,10 @@ try {
     runDir: `${runRoot}/${name}`,
     tuning: {},
   });
-  let agent = await found(cleanup, optionsOf('n0'), 'vpn=10.8.0.0/16,routes=none');
+  let agent = await foundAndStart(cleanup, optionsOf('n0'), 'vpn=10.8.0.0/16,routes=none');
   await agent.untilReady();
   for (const name of ['n1', 'n2'])
-    await (await enter(cleanup, optionsOf(name), must(agent.createToken()))).untilReady();
+    await (await joinAndStart(cleanup, optionsOf(name), must(agent.createToken()))).untilReady();
   const add = async (name: string) =>
     must(await agent.allocateDurable({ name, pools: ['vpn'], waitMs: 120_000 }));
   let [count, totalMs] = [0, 0];

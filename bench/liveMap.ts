@@ -8,7 +8,7 @@ import { performance } from 'node:perf_hooks';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import type { AgentProcess } from '../tests/support/agentProcess.ts';
-import { liveMapOf, startBrowser } from '../tests/support/browser.ts';
+import { liveMapUrl, startBrowser } from '../tests/support/browser.ts';
 import { createCleanup } from '../tests/support/cleanup.ts';
 import {
   createNodes,
@@ -64,7 +64,7 @@ try {
     startReady(node, ...(node === first ? mapFlags : [])),
   );
   const agent = started[0] as AgentProcess;
-  const [url, browser] = [await liveMapOf(first), await startBrowser(cleanup)];
+  const [url, browser] = [await liveMapUrl(first), await startBrowser(cleanup)];
   const [closed, open]: [number[], number[]] = [[], []];
   for (let round = 1; round <= rounds; round += 1) {
     logProgress(`round ${round} of ${rounds}`);

@@ -1,6 +1,6 @@
 // Tunnels that are set up by hand, as the peers of the throughput benchmark.
 import type { Pod } from '../tests/network/routedCluster.ts';
-import { on, type Site } from '../tests/network/wireguardHosts.ts';
+import { runOn, type Site } from '../tests/network/wireguardHosts.ts';
 import type { Cleanup } from '../tests/support/cleanup.ts';
 import type { Host } from '../tests/support/namespaces.ts';
 
@@ -56,12 +56,12 @@ export function tunnelOf(mode: string): Tunnel {
 export async function manualHost(site: Site, name: string, subnet: string): Promise<ManualHost> {
   const host = await site.addHost(name);
   const container = await site.subnets.addContainer(`${name}-pod`);
-  await on(
+  await runOn(
     host,
     `ip link add pod up type veth peer name eth0 netns ${container.name}
     ip address add ${subnet}.1/24 dev pod`,
   );
-  await on(
+  await runOn(
     container,
     `ip link set eth0 up
     ip address add ${subnet}.2/24 dev eth0
@@ -76,30 +76,30 @@ function bothWays(ends: TunnelEnds): readonly TunnelEnds[] {
 
 async function connectWireguard(ends: TunnelEnds, cleanup: Cleanup): Promise<string> {
   for (const { host } of ends) {
-    await on(host, 'ip link add wg0 type wireguard');
-    cleanup.add(`wg0 of ${host.name}`, async () => void (await on(host, 'ip link delete wg0')));
-    await on(
+    await runOn(host, 'ip link add wg0 type wireguard');
+    cleanup.add(`wg0 of ${host.name}`, async () => void (await runOn(host, 'ip link delete wg0')));
+    await runOn(
       host,
       `wg genkey | wg set wg0 listen-port 51820 private-key /dev/stdin
       ip link set wg0 mtu 1420 up`,
     );
   }
   for (const [{ host }, peer] of bothWays(ends)) {
-    const key = (await on(peer.host, 'wg show wg0 public-key')).trim();
-    await on(
+    const key = (await runOn(peer.host, 'wg show wg0 public-key')).trim();
+    await runOn(
       host,
       `wg set wg0 peer ${key} endpoint ${peer.host.address}:51820 allowed-ips ${peer.subnet}.0/24
       ip route add ${peer.subnet}.0/24 dev wg0`,
     );
   }
-  const isInKernel = (await on(ends[0].host, 'ip link show type wireguard')).includes('wg0');
+  const isInKernel = (await runOn(ends[0].host, 'ip link show type wireguard')).includes('wg0');
   return `Two others route their containers straight into a WireGuard device
 with an MTU of 1,420, and have no firewall rules. Both use ${isInKernel ? "the kernel's module" : 'wireguard-go'}.`;
 }
 
 async function connectVxlan(ends: TunnelEnds): Promise<string> {
   for (const [{ host, subnet }, peer] of bothWays(ends))
-    await on(
+    await runOn(
       host,
       `ip link add vx0 mtu 1450 up type vxlan id 1 remote ${peer.host.address} dstport 4789
       ip address add ${subnet}.1/32 dev vx0

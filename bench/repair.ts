@@ -7,7 +7,7 @@ import { type Member, statusOf } from '../tests/network/routedCluster.ts';
 import { unitSandbox } from '../tests/network/shippedSandbox.ts';
 import { createCleanup } from '../tests/support/cleanup.ts';
 import { formCluster, startReady } from '../tests/support/processCluster.ts';
-import { createSubnets, forward, shellIn } from '../tests/support/subnets.ts';
+import { createSubnets, enableForwarding, shellIn } from '../tests/support/subnets.ts';
 import { createHome, createNode } from '../tests/support/testNode.ts';
 import { until } from '../tests/support/until.ts';
 import {
@@ -69,7 +69,7 @@ function kernelParts(device: string): Readonly<Record<string, KernelPart>> {
       show: 'nft --stateless list ruleset',
     },
     'forwarding settings': {
-      remove: forward.replaceAll('=1', '=0'),
+      remove: enableForwarding.replaceAll('=1', '=0'),
       show: 'sysctl net.ipv4.ip_forward net.ipv6.conf.all.forwarding',
     },
   };
@@ -81,7 +81,7 @@ async function startCluster(): Promise<readonly [Member, ...Member[]]> {
   const [subnets, sandbox] = [await createSubnets(cleanup), await unitSandbox(home)];
   const add = async (name: string) => {
     const host = await subnets.addHost(name);
-    await shellIn(host, forward);
+    await shellIn(host, enableForwarding);
     const node = await createNode(cleanup, home, name, [...host.enter, ...sandbox], '');
     return { host, node };
   };

@@ -2,7 +2,7 @@
 //   npm run bench -- --only throughput [--routes wireguard|vxlan] [--runs 15] [--write]
 import { parseArgs } from 'node:util';
 import { type Member, startPod, untilReached } from '../tests/network/routedCluster.ts';
-import { on, Site } from '../tests/network/wireguardHosts.ts';
+import { runOn, Site } from '../tests/network/wireguardHosts.ts';
 import { createCleanup } from '../tests/support/cleanup.ts';
 import { until } from '../tests/support/until.ts';
 import { enterCpuGroup } from './cpuGroup.ts';
@@ -46,12 +46,12 @@ async function transfer([sender, receiver]: ContainerPair): Promise<{
 }> {
   const cpuBefore = cpuSeconds();
   const send = async (): Promise<string> => {
-    await until('iperf3 listens', async () => (await on(receiver, 'ss -Hltn')) !== '');
-    return on(sender, `iperf3 --client ${receiver.addresses[0]} --time ${seconds} --json`);
+    await until('iperf3 listens', async () => (await runOn(receiver, 'ss -Hltn')) !== '');
+    return runOn(sender, `iperf3 --client ${receiver.addresses[0]} --time ${seconds} --json`);
   };
   const [report] = await Promise.all([
     send(),
-    on(receiver, 'timeout 30 iperf3 --server --one-off'),
+    runOn(receiver, 'timeout 30 iperf3 --server --one-off'),
   ]);
   const { bits_per_second: rate, bytes } = JSON.parse(report).end.sum_received;
   return { elapsed: rate / 1e6, cpu: (8 * bytes) / 1e6 / (cpuSeconds() - cpuBefore) };
@@ -67,7 +67,7 @@ try {
   ];
   const [c, d] = [await manualHost(site, 'c', '10.9.1'), await manualHost(site, 'd', '10.9.2')];
   const setUp = await tunnel.connect([c, d], cleanup);
-  for (const { host } of [c, d]) await on(host, tunnel.firewall);
+  for (const { host } of [c, d]) await runOn(host, tunnel.firewall);
   const manual: ContainerPair = [c.container, d.container];
   for (const path of [hedgerowPair, manual]) {
     await untilReached(...path);
@@ -88,7 +88,7 @@ try {
   for (const { agent } of [a, b]) await agent.kill();
   for (const [label, script] of Object.entries(baselineScripts)) {
     logProgress(label);
-    for (const { host } of [a, b]) await on(host, script);
+    for (const { host } of [a, b]) await runOn(host, script);
     const rateOf = async (path: ContainerPair): Promise<number> => (await transfer(path)).elapsed;
     rows.push([
       label,

@@ -4,7 +4,7 @@ import { type Member, startPod, untilReached } from '../../tests/network/routedC
 import { Site } from '../../tests/network/wireguardHosts.ts';
 import type { Cleanup } from '../../tests/support/cleanup.ts';
 import { addNamespace, type Host } from '../../tests/support/namespaces.ts';
-import { forward, shellIn } from '../../tests/support/subnets.ts';
+import { enableForwarding, shellIn } from '../../tests/support/subnets.ts';
 import type { Programs } from '../../tests/support/testNode.ts';
 import { until } from '../../tests/support/until.ts';
 import type { Container } from '../manualTunnels.ts';
@@ -47,7 +47,7 @@ async function addHosts(cleanup: Cleanup, bridge: string): Promise<readonly [Hos
   for (const host of hosts)
     await shellIn(
       host,
-      `${forward}
+      `${enableForwarding}
       ip address add ${host.address}/24 dev eth0; ip link set eth0 up
       ip route add default via 198.18.0.254
       ${dockerRules(bridge)}`,

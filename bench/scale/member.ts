@@ -1,7 +1,7 @@
 // One agent of the scale benchmark. Waiting for it costs the agent nothing, and the benchmark little.
 import { readFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { AgentProcess, Prefix } from '../../tests/support/agentProcess.ts';
+import type { AgentProcess, CommandPrefix } from '../../tests/support/agentProcess.ts';
 import { childrenOf, type ProcessUsage, usageOf } from '../../tests/support/processUsage.ts';
 import { mustRun } from '../../tests/support/run.ts';
 import { hedgerow, type TestNode } from '../../tests/support/testNode.ts';
@@ -9,7 +9,12 @@ import { hedgerow, type TestNode } from '../../tests/support/testNode.ts';
 /** How long one operation may take before it counts as failed. */
 export const operationTimeoutMs = 300_000;
 /** Gives a program its own PID namespace, so that it does not scan the processes of the other agents. */
-export const pidNamespacePrefix: Prefix = ['unshare', '--pid', '--kill-child', '--mount-proc'];
+export const pidNamespacePrefix: CommandPrefix = [
+  'unshare',
+  '--pid',
+  '--kill-child',
+  '--mount-proc',
+];
 
 /** A node whose programs run behind the prefix `pidNamespacePrefix`. */
 export class Member {

@@ -4,9 +4,9 @@ import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import {
-  type AgentPlace,
+  type AgentPaths,
   type AgentProcess,
-  type Prefix,
+  type CommandPrefix,
   startAgent,
 } from '../../tests/support/agentProcess.ts';
 import type { Cleanup } from '../../tests/support/cleanup.ts';
@@ -22,7 +22,7 @@ export const pluginDir: string = bin.replace(/\/$/, '');
 
 /** One node of the demo. */
 export interface Node {
-  readonly place: AgentPlace;
+  readonly place: AgentPaths;
   /** Options of every command that needs to know where the node is reached. */
   readonly reach: readonly string[];
   /** Options of its agent. */
@@ -39,7 +39,7 @@ interface NodeOptions {
   readonly advertise?: string;
   readonly options?: readonly string[];
   /** Runs the node inside a network namespace. */
-  readonly prefix?: Prefix;
+  readonly prefix?: CommandPrefix;
 }
 
 /** A cluster that grows. */
@@ -91,7 +91,7 @@ export function createCluster(base: string, pools: readonly string[], cleanup: C
 function describeNode(base: string, options: NodeOptions): Omit<Node, 'agent'> {
   const directory = join(base, options.name);
   mkdirSync(directory);
-  const place: AgentPlace = {
+  const place: AgentPaths = {
     name: options.name,
     stateDir: join(directory, 'state'),
     runDir: join(directory, 'run'),

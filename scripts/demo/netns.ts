@@ -5,8 +5,8 @@ import { BlockList } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Cleanup } from '../../tests/support/cleanup.ts';
 import { addressOf, debianPluginDir } from '../../tests/support/cni.ts';
-import { createLan, type Host, ip, type Lan, pings } from '../../tests/support/namespaces.ts';
-import { machine, missing } from '../../tests/support/requires.ts';
+import { canPing, createLan, type Host, ip, type Lan } from '../../tests/support/namespaces.ts';
+import { findUnmetNeed, thisMachine } from '../../tests/support/requires.ts';
 import { mustRun } from '../../tests/support/run.ts';
 import { type Cluster, callIpam, createCluster, type Node, runHedgerow } from './cluster.ts';
 import { addPod, type MainPlugin, type Pod, removePod } from './pods.ts';
@@ -31,7 +31,7 @@ const needs = { root: true, binaries: ['ip', 'ping', ...plugins], netns: true };
 
 /** Tells the story; throws when something is not as it should be. */
 export async function netnsDemo(base: string, cleanup: Cleanup): Promise<void> {
-  const reason = missing(needs, machine());
+  const reason = findUnmetNeed(needs, thisMachine());
   if (reason !== undefined) throw new Error(`--netns ${reason}.`);
   printHeading(
     'Three hosts as network namespaces on one bridge, an agent on each, routes by host-gw',
@@ -140,7 +140,7 @@ async function pingAll(pods: readonly Pod[]): Promise<void> {
   for (let round = 0; round < 5 && failed.length > 0; round++) {
     if (round > 0) await sleep(200);
     const answered = await Promise.all(
-      failed.map(({ from, to }) => pings(from.namespace, to.address)),
+      failed.map(({ from, to }) => canPing(from.namespace, to.address)),
     );
     failed = failed.filter((_, index) => answered[index] !== true);
   }

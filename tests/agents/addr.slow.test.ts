@@ -8,7 +8,7 @@ import { startApi } from '../../packages/node-agent/src/api/server.ts';
 import { type CommandOutput, runCommand } from '../../packages/node-agent/src/cli/testCli.ts';
 import { type Cleanup, createCleanup } from '../support/cleanup.ts';
 import { addressOf } from '../support/cni.ts';
-import { enter, quickOptions } from '../support/embedded.ts';
+import { joinAndStart, quickOptions } from '../support/embedded.ts';
 import { createEmbeddedNode, type EmbeddedNode } from '../support/embeddedNode.ts';
 import { createHome } from '../support/testNode.ts';
 import { until } from '../support/until.ts';
@@ -61,7 +61,11 @@ describe('addr show', () => {
 
   it('names the member that owns an address of another node', async () => {
     const home = createHome(cleanup);
-    const other = await enter(cleanup, quickOptions(home, 'b'), must(node.agent.createToken()));
+    const other = await joinAndStart(
+      cleanup,
+      quickOptions(home, 'b'),
+      must(node.agent.createToken()),
+    );
     // An idle block would move to the node that requests one of its addresses.
     const wish = { pool: 'default', attachment: 'on-b', waitMs: 100_000 };
     const { address } = must(await other.allocate(wish));
@@ -84,7 +88,11 @@ describe('addr show', () => {
 
 it("a container gets a requested address from another node's reserve", async () => {
   const home = createHome(cleanup);
-  const other = await enter(cleanup, quickOptions(home, 'c'), must(node.agent.createToken()));
+  const other = await joinAndStart(
+    cleanup,
+    quickOptions(home, 'c'),
+    must(node.agent.createToken()),
+  );
   const block = await until('c has a block in reserve, and a knows it', () => {
     const [pool] = other.status().pools;
     const spare = pool?.holdings.findLast(({ use }) => use === 'reserve')?.prefix;

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import type { AgentProcess } from '../support/agentProcess.ts';
 import { type Cleanup, createCleanup } from '../support/cleanup.ts';
-import { timing } from '../support/hostCluster.ts';
+import { shortTimerFlags } from '../support/hostCluster.ts';
 import { createNodes, formCluster, startReady } from '../support/processCluster.ts';
 import { createHome, createNode, type TestNode } from '../support/testNode.ts';
 import { until } from '../support/until.ts';
@@ -133,7 +133,7 @@ it('an encrypted authority key signs only with the right passphrase', async () =
 it('a plain member with the authority key force-forgets the lost founder of a two-node cluster', async () => {
   const [cedar, birch] = await createNodes(cleanup, ['cedar', 'birch'], home);
   const { started } = await formCluster([cedar, birch], ['default=10.78.0.0/24,block=28'], (node) =>
-    startReady(node, ...timing),
+    startReady(node, ...shortTimerFlags),
   );
   const [first, heir] = started;
   const key = join(cedar.place.stateDir, 'authority.key');

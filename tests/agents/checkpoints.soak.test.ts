@@ -10,7 +10,7 @@ import { statusText } from '../../packages/node-agent/src/cli/text/statusText.ts
 import { CheckpointCluster, generationOf } from '../support/checkpointCluster.ts';
 import { createCleanup } from '../support/cleanup.ts';
 import { addressOf } from '../support/cni.ts';
-import { bundleDoomed, doom } from '../support/crash/doom.ts';
+import { bundleCrashProgram, startCrashProcess } from '../support/crash/doom.ts';
 import { releaseBuild } from '../support/releases.ts';
 import { requires } from '../support/requires.ts';
 import { createNode, thisBuild } from '../support/testNode.ts';
@@ -108,7 +108,7 @@ it("a checkpoint from unknown members needs the operator's confirmation", patien
 
 it('a node survives a kill after each write while it installs checkpoints', patience, async () => {
   const cluster = await new CheckpointCluster(cleanup).form('birch', 'cedar', 'elm');
-  await bundleDoomed(cluster.home);
+  await bundleCrashProgram(cluster.home);
   const options = await cluster.optionsOf('elm');
   const wish = { pool: 'default', attachment: 'lasting', waitMs: 60_000 };
   const { address } = must(await cluster.agent('elm').allocate(wish));
@@ -119,7 +119,12 @@ it('a node survives a kill after each write while it installs checkpoints', pati
     await cluster.stop('elm');
     await cluster.advance(1);
     const killAt = `after ${1 + (write % 20)}`;
-    const life = doom(cluster.home, { role: 'donor', options, token: '' }, killAt, cleanup);
+    const life = startCrashProcess(
+      cluster.home,
+      { role: 'donor', options, token: '' },
+      killAt,
+      cleanup,
+    );
     while (life.child.signalCode === null && life.child.exitCode === null) await cluster.advance(1);
     await life.ended;
     if (isCompacted() === 0) between += 1;
@@ -158,10 +163,11 @@ it.skipIf(requires({ release: '45f18412' }))(
     const address = addressOf(await elm.cni('ADD', 'lasting'));
     await agent.kill();
 
-    await bundleDoomed(cluster.home);
+    await bundleCrashProgram(cluster.home);
     const options = await cluster.optionsOf('elm');
     const schemaAfter = async (killAt: string): Promise<unknown> => {
-      await doom(cluster.home, { role: 'donor', options, token: '' }, killAt, cleanup).ended;
+      await startCrashProcess(cluster.home, { role: 'donor', options, token: '' }, killAt, cleanup)
+        .ended;
       return read(cluster, options.stateDir, 'PRAGMA user_version');
     };
     expect(await schemaAfter('before 1')).toBe(6);

@@ -6,8 +6,8 @@ import { createCleanup } from '../support/cleanup.ts';
 import { requires } from '../support/requires.ts';
 import { sample } from '../support/sample.ts';
 import { startCluster } from './choice/cluster.ts';
-import { attempts, play } from './choice/play.ts';
-import { callers, properties, scenarioOf } from './choice/scenario.ts';
+import { maxAttempts, playScenario } from './choice/play.ts';
+import { callers, drawScenario, properties } from './choice/scenario.ts';
 
 const cleanup = createCleanup();
 afterEach(() => cleanup.run());
@@ -22,7 +22,7 @@ function batchesOf(all: readonly number[], size = 4) {
 }
 
 it('the seeds cover every pair of pool properties and callers', () => {
-  const drawn = seeds.map(scenarioOf).map(({ has, events }) => {
+  const drawn = seeds.map(drawScenario).map(({ has, events }) => {
     return [...has, ...events.flatMap((event) => (event.kind === 'start' ? event.caller : []))];
   });
   const all = [...properties, ...callers];
@@ -38,11 +38,11 @@ describe.each(chosen ? batchesOf(chosen) : sample(batchesOf(seeds), seeds.length
     it('every allocation matches the reference model of address selection', async () => {
       // An import reads the network namespaces of the machine.
       const scenarios = batch
-        .map(scenarioOf)
+        .map(drawScenario)
         .filter(({ has }) => !has.has('imported') || !requires({ root: true }));
       const cluster = await startCluster(cleanup);
       const runs = await Promise.allSettled(
-        scenarios.map((each, at) => play(cluster, each, at * attempts)),
+        scenarios.map((each, at) => playScenario(cluster, each, at * maxAttempts)),
       );
       const failures = runs.flatMap((run) => (run.status === 'rejected' ? run.reason.message : []));
       expect(failures.length, failures.join('\n\n')).toBe(0);

@@ -12,7 +12,7 @@ import { createCleanup } from '../support/cleanup.ts';
 import { addressOf, callCni } from '../support/cni.ts';
 import { logLines } from '../support/logLines.ts';
 import { createNodes, formCluster, startReady, untilGuarded } from '../support/processCluster.ts';
-import { createHome, hedgerowIpam, networkOf, type TestNode } from '../support/testNode.ts';
+import { createHome, hedgerowIpam, networkConfig, type TestNode } from '../support/testNode.ts';
 import { until } from '../support/until.ts';
 
 const cleanup = createCleanup();
@@ -44,7 +44,7 @@ const listAll = async (...args: string[]): Promise<ClusterAddress[]> => {
 };
 
 async function add(containerId: string, args: string): Promise<string> {
-  const config = networkOf(birch.place.runDir, { waitMs: 20_000 });
+  const config = networkConfig(birch.place.runDir, { waitMs: 20_000 });
   return addressOf(await callCni({ plugin: hedgerowIpam, verb: 'ADD', containerId, config, args }));
 }
 

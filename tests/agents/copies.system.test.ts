@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { type Ipam, type IpamOptions, must, openIpam } from '@hedgerow/node-agent';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { createCleanup } from '../support/cleanup.ts';
-import { quick } from '../support/embedded.ts';
+import { fastTuning } from '../support/embedded.ts';
 import { applyFsGroup } from '../support/fsGroup.ts';
 import { mountLossyDisk } from '../support/lossyDisk.ts';
 import { requires } from '../support/requires.ts';
@@ -30,7 +30,7 @@ async function open(name: string, more: Partial<IpamOptions> = {}): Promise<Ipam
       pools: ['vpn=10.218.0.0/24'],
       listen: ['/ip4/127.0.0.1/tcp/0'],
       peers: [...listening].flatMap(([other, addresses]) => (other === name ? [] : addresses)),
-      tuning: { ...quick, heartbeatMs: 1_000 },
+      tuning: { ...fastTuning, heartbeatMs: 1_000 },
       ...more,
     }),
   );

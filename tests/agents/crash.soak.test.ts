@@ -6,16 +6,21 @@ import { readdirSync } from 'node:fs';
 import type { Agent } from '@hedgerow/node-agent';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { type Cleanup, createCleanup } from '../support/cleanup.ts';
-import { bundleDoomed, createPair, doom } from '../support/crash/doom.ts';
-import { countOwners, type Phase, phaseOf, readEstate } from '../support/crash/registers.ts';
+import { bundleCrashProgram, createPair, startCrashProcess } from '../support/crash/doom.ts';
 import {
+  countOwners,
+  type GrantPhase,
+  grantPhase,
+  readEstate,
+} from '../support/crash/registers.ts';
+import {
+  allocateAndRelease,
   type CrashNode,
-  committed,
+  committedPrefixes,
   fill,
   startNode,
-  useBlocks,
 } from '../support/crash/scenario.ts';
-import { viewOf } from '../support/embedded.ts';
+import { serializedView } from '../support/embedded.ts';
 import { createHome } from '../support/testNode.ts';
 import { until } from '../support/until.ts';
 
@@ -28,14 +33,14 @@ const cleanup = createCleanup();
 let home = '';
 beforeAll(async () => {
   home = createHome(cleanup);
-  await bundleDoomed(home);
+  await bundleCrashProgram(home);
 });
 afterAll(() => cleanup.run());
 
 interface Outcome {
   /** The number of commits, if the agent was not killed. */
   readonly commits: number | undefined;
-  readonly phase: Phase | undefined;
+  readonly phase: GrantPhase | undefined;
 }
 
 async function startIn(undo: Cleanup, node: CrashNode): Promise<Agent> {
@@ -48,11 +53,11 @@ async function killDonor(killAt: string): Promise<Outcome> {
   const undo = createCleanup();
   try {
     const { donor, asker } = await createPair(home, `donor ${killAt}`);
-    const life = doom(home, donor, killAt, undo);
+    const life = startCrashProcess(home, donor, killAt, undo);
     let agent: Agent | undefined;
     const playing = startIn(undo, asker).then(async (started) => {
       agent = started;
-      await useBlocks(started);
+      await allocateAndRelease(started);
       return started;
     });
     await Promise.race([life.ended, playing]);
@@ -61,7 +66,7 @@ async function killDonor(killAt: string): Promise<Outcome> {
     const outbox = readEstate(donor.options.stateDir).outbox.map(
       ({ record }) => record.body.prefix,
     );
-    const phase = phaseOf(outbox, agent === undefined ? [] : held(agent));
+    const phase = grantPhase(outbox, agent === undefined ? [] : held(agent));
     const revived = await startIn(undo, donor);
     await expectSound(donor, revived, asker, await playing);
     return { commits, phase };
@@ -75,10 +80,10 @@ async function killAsker(killAt: string): Promise<Outcome> {
   try {
     const { donor, asker } = await createPair(home, `asker ${killAt}`);
     const agent = await startIn(undo, donor);
-    const commits = await doom(home, asker, killAt, undo).ended;
+    const commits = await startCrashProcess(home, asker, killAt, undo).ended;
     const phase = phaseOfGrants(agent, asker);
     const revived = await startIn(undo, asker);
-    await useBlocks(revived);
+    await allocateAndRelease(revived);
     await expectSound(donor, agent, asker, revived);
     return { commits, phase };
   } finally {
@@ -87,11 +92,11 @@ async function killAsker(killAt: string): Promise<Outcome> {
 }
 
 /** Undefined if so many grants are unacknowledged that the donor's status only counts them. */
-function phaseOfGrants(donor: Agent, recipient: CrashNode): Phase | undefined {
+function phaseOfGrants(donor: Agent, recipient: CrashNode): GrantPhase | undefined {
   const grants = donor.status().waiting.filter(({ code }) => code === 'acknowledgement');
   if (grants.some(({ cause }) => cause === 'several')) return undefined;
   const accepted = grants.length === 0 ? [] : readEstate(recipient.options.stateDir).holdings;
-  return phaseOf(
+  return grantPhase(
     grants.map(({ args }) => String(args?.['prefix'])),
     accepted.map(({ prefix }) => prefix),
   );
@@ -112,15 +117,15 @@ async function expectSound(
   await until('the cluster has settled', () => {
     const waiting = [first, second].flatMap((agent) => agent.status().waiting);
     if (waiting.length > 0) throw new Error(waiting.map(({ message }) => message).join('; '));
-    return viewOf(first) === viewOf(second);
+    return serializedView(first) === serializedView(second);
   });
   for (const agent of [first, second]) expect(agent.status().alarms).toEqual([]);
-  expect(committed(second).length).toBeGreaterThan(4);
+  expect(committedPrefixes(second).length).toBeGreaterThan(4);
   // A committed block opens only after a scan of the host.
   await until('the committed blocks are open', () => {
     const open = [donor, requester].map(openBlocks);
     expect(open).toEqual(
-      [first, second].map((agent) => committed(agent).map(directoryName).sort()),
+      [first, second].map((agent) => committedPrefixes(agent).map(directoryName).sort()),
     );
     return true;
   });
@@ -150,7 +155,7 @@ async function killEverywhere(live: (killAt: string) => Promise<Outcome>): Promi
   expect(commits).toBeGreaterThan(8);
   const steps = Array.from({ length: commits }, (_, at) => at + 1);
   const ways = steps.flatMap((n) => [`before ${n}`, `after ${n}`, `sent ${n}`]);
-  const phases = new Map<Phase, number>();
+  const phases = new Map<GrantPhase, number>();
   let killed = 0;
   async function work(): Promise<void> {
     for (let way = ways.shift(); way !== undefined; way = ways.shift()) {

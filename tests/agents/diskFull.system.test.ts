@@ -17,7 +17,7 @@ import { addressOf } from '../support/cni.ts';
 import { mountLossyDisk } from '../support/lossyDisk.ts';
 import { requires } from '../support/requires.ts';
 import { mustRun } from '../support/run.ts';
-import { fillUp, mountSmallDisk } from '../support/smallDisk.ts';
+import { fillDisk, mountSmallDisk } from '../support/smallDisk.ts';
 import { createHome, createNode } from '../support/testNode.ts';
 import { until } from '../support/until.ts';
 
@@ -99,7 +99,7 @@ describe.skipIf(requires({ root: true, netns: true, binaries: ['mount', 'umount'
         return isNamed && JSON.stringify(of?.pools) === JSON.stringify(other?.pools) && of;
       });
 
-      const ballast = fillUp(disk);
+      const ballast = fillDisk(disk);
       // The requester soon uses up its blocks, and then asks the donor.
       const given: string[] = [];
       for (let pod = 0; ; pod++) {

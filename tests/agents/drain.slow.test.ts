@@ -4,7 +4,13 @@ import { randomUUID } from 'node:crypto';
 import { type Agent, type AgentOptions, must } from '@hedgerow/node-agent';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { createCleanup } from '../support/cleanup.ts';
-import { embedCluster, enter, quick, quickOptions, start } from '../support/embedded.ts';
+import {
+  embedCluster,
+  fastTuning,
+  joinAndStart,
+  quickOptions,
+  start,
+} from '../support/embedded.ts';
 import { createHome } from '../support/testNode.ts';
 import { until } from '../support/until.ts';
 
@@ -12,7 +18,7 @@ const cleanup = createCleanup();
 const home = createHome(cleanup);
 const optionsOf = (name: string): AgentOptions => ({
   ...quickOptions(home, name),
-  tuning: { ...quick, heartbeatMs: 2_000, reserveBlocks: 1 },
+  tuning: { ...fastTuning, heartbeatMs: 2_000, reserveBlocks: 1 },
 });
 const waitMs = 60_000;
 const cooldownMs = 4_000;
@@ -26,7 +32,7 @@ const ownedBy = ({ member }: Agent): string[] =>
 const add = async (agent: Agent, pool: string, attachment: string) =>
   must(await agent.allocate({ pool, attachment, waitMs }));
 const join = (name: string): Promise<Agent> =>
-  enter(cleanup, optionsOf(name), must(alder.createToken()));
+  joinAndStart(cleanup, optionsOf(name), must(alder.createToken()));
 
 function order(draining: readonly Agent[], deleted: readonly Agent[] = []): void {
   must(alder.orderDrains({ draining: ids(draining), deleted: ids(deleted) }));

@@ -3,7 +3,7 @@
 import { type Agent, must } from '@hedgerow/node-agent';
 import { afterEach, expect, it } from 'vitest';
 import { createCleanup } from '../support/cleanup.ts';
-import { embedCluster, quick, quickOptions, start } from '../support/embedded.ts';
+import { embedCluster, fastTuning, quickOptions, start } from '../support/embedded.ts';
 import { createHome, createNode } from '../support/testNode.ts';
 import { until } from '../support/until.ts';
 
@@ -20,7 +20,7 @@ it('raises the alarm when the removed host reconnects, until one holder ends', {
   timeout: 180_000,
 }, async () => {
   const home = createHome(cleanup);
-  const tuning = { ...quick, heartbeatMs: 1_000 };
+  const tuning = { ...fastTuning, heartbeatMs: 1_000 };
   const optionsOf = (name: string) => ({ ...quickOptions(home, name), tuning, api: true });
   async function doctorOn(name: string): Promise<readonly object[]> {
     const { stdout } = await (await createNode(cleanup, home, name)).cli('doctor', '--json');

@@ -9,15 +9,22 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { withFlagNames } from '../../packages/node-agent/src/cli/inFlags.ts';
 import { createCleanup } from '../support/cleanup.ts';
 import { callCni } from '../support/cni.ts';
-import { embedCluster, enter, found, quick, quickOptions, start } from '../support/embedded.ts';
-import { createHome, hedgerowIpam, networkOf } from '../support/testNode.ts';
+import {
+  embedCluster,
+  fastTuning,
+  foundAndStart,
+  joinAndStart,
+  quickOptions,
+  start,
+} from '../support/embedded.ts';
+import { createHome, hedgerowIpam, networkConfig } from '../support/testNode.ts';
 import { until } from '../support/until.ts';
 
 const cleanup = createCleanup();
 const home = createHome(cleanup);
 const optionsOf = (name: string): AgentOptions => ({
   ...quickOptions(home, name),
-  tuning: { ...quick, heartbeatMs: 1_000 },
+  tuning: { ...fastTuning, heartbeatMs: 1_000 },
 });
 const runDir = `${home}/birch/run`;
 const waitMs = 60_000;
@@ -165,7 +172,7 @@ test('only releaseDurable releases a durable address, even if its attachment dir
   );
   for (const name of ['pods', network]) {
     const config = {
-      ...networkOf(runDir, { pool: 'lan' }),
+      ...networkConfig(runDir, { pool: 'lan' }),
       name,
       cniVersion: '1.1.0',
       'cni.dev/valid-attachments': [],
@@ -286,7 +293,7 @@ test('leave releases durable addresses only if given their exact count', async (
 
 test('a restored sole member recovers later durable allocations from its run directory, and logs those that it lost', async () => {
   const options = optionsOf('sole');
-  let sole = await found(cleanup, options, 'lan=10.63.0.0/24,block=27');
+  let sole = await foundAndStart(cleanup, options, 'lan=10.63.0.0/24,block=27');
   const allocate = async (name: string, ...requested: string[]) =>
     must(await sole.allocateDurable({ name, pools: ['lan'], requested, waitMs }));
   const kept = [...(await allocate('early', '10.63.0.20'))];
@@ -316,8 +323,8 @@ test('a restored sole member recovers later durable allocations from its run dir
 });
 
 test('400 concurrent durable allocations on two nodes succeed with the default wait', async () => {
-  const east = await found(cleanup, optionsOf('east'), 'vpn=10.64.0.0/20');
-  const west = await enter(cleanup, optionsOf('west'), must(east.createToken()));
+  const east = await foundAndStart(cleanup, optionsOf('east'), 'vpn=10.64.0.0/20');
+  const west = await joinAndStart(cleanup, optionsOf('west'), must(east.createToken()));
   await west.untilReady();
   const calls = Array.from({ length: 400 }, (_, at) =>
     (at % 2 ? east : west).allocateDurable({ name: `peer-${at}`, pools: ['vpn'] }),

@@ -5,7 +5,13 @@ import { openAllocator } from '@hedgerow/node-agent/allocator';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { runCommand } from '../../packages/node-agent/src/cli/testCli.ts';
 import { createCleanup } from '../support/cleanup.ts';
-import { embedCluster, enter, found, quick, quickOptions } from '../support/embedded.ts';
+import {
+  embedCluster,
+  fastTuning,
+  foundAndStart,
+  joinAndStart,
+  quickOptions,
+} from '../support/embedded.ts';
 import { createHome } from '../support/testNode.ts';
 import { until } from '../support/until.ts';
 
@@ -32,13 +38,13 @@ describe.each([
   ].map((spec) => spec + property);
   let agent: Agent;
   beforeAll(async () => {
-    agent = await found(cleanup, quickOptions(home, kind), ...specs);
+    agent = await foundAndStart(cleanup, quickOptions(home, kind), ...specs);
     for (const name of ['laptop', '=1+1', ' a,"b"\n\u202e'])
       await add(agent, { name, pools: ['vpn', 'six'] });
   });
 
   test('an export restores every name in a new cluster, and can be imported again', async () => {
-    const restored = await found(cleanup, quickOptions(home, `${kind}-new`), ...specs);
+    const restored = await foundAndStart(cleanup, quickOptions(home, `${kind}-new`), ...specs);
     await restored.untilReady();
     const json = must(await agent.exportDurable());
     const sheet = must(await agent.exportDurable({ format: 'csv' }));
@@ -114,7 +120,7 @@ describe.each([
 describe('durable names in pools that also serve containers', () => {
   let alder: Agent;
   beforeAll(async () => {
-    alder = await found(
+    alder = await foundAndStart(
       cleanup,
       { ...quickOptions(home, 'alder'), zone: 'east', nodeAddresses: ['10.77.0.9'] },
       'east=10.74.0.0/24,zone=east',
@@ -154,7 +160,11 @@ describe('durable names in pools that also serve containers', () => {
   });
 
   test('an import reports conflicts with the containers of every node, and obtains unused blocks', async () => {
-    const birch = await enter(cleanup, quickOptions(home, 'birch'), must(alder.createToken()));
+    const birch = await joinAndStart(
+      cleanup,
+      quickOptions(home, 'birch'),
+      must(alder.createToken()),
+    );
     must(
       await alder.allocate({ pool: 'lan', attachment: 'web', requested: ['10.76.0.5'], waitMs }),
     );
@@ -176,7 +186,7 @@ test.each(['export', 'confirmation'])(
   async (proof) => {
     const optionsOf = (name: string) => ({
       ...quickOptions(`${home}/${proof}`, name),
-      tuning: { ...quick, heartbeatMs: 1_000 },
+      tuning: { ...fastTuning, heartbeatMs: 1_000 },
     });
     const { stateDir, runDir } = optionsOf('oak');
     const pools = ['vpn=10.79.0.0/24,durable=only'];

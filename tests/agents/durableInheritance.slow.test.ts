@@ -4,7 +4,7 @@ import { randomUUID } from 'node:crypto';
 import { type Agent, type AgentOptions, type DurableAllocation, must } from '@hedgerow/node-agent';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { createCleanup } from '../support/cleanup.ts';
-import { embedCluster, quick, quickOptions, start } from '../support/embedded.ts';
+import { embedCluster, fastTuning, quickOptions, start } from '../support/embedded.ts';
 import { createHome } from '../support/testNode.ts';
 import { until } from '../support/until.ts';
 
@@ -12,7 +12,7 @@ const cleanup = createCleanup();
 const home = createHome(cleanup);
 const optionsOf = (name: string): AgentOptions => ({
   ...quickOptions(home, name),
-  tuning: { ...quick, heartbeatMs: 1_000 },
+  tuning: { ...fastTuning, heartbeatMs: 1_000 },
 });
 const waitMs = 60_000;
 const all: DurableAllocation[] = [];

@@ -7,7 +7,7 @@ import { initCluster, joinCluster } from '@hedgerow/node-agent';
 import { afterEach, expect, it, vi } from 'vitest';
 import { callAgent } from '../../packages/node-agent/src/api/index.ts';
 import { createCleanup } from '../support/cleanup.ts';
-import { found, quickOptions, start } from '../support/embedded.ts';
+import { foundAndStart, quickOptions, start } from '../support/embedded.ts';
 import { freePort } from '../support/freePort.ts';
 import { createHome } from '../support/testNode.ts';
 import { until } from '../support/until.ts';
@@ -19,7 +19,11 @@ it('an embedded agent applies its cooldown option to plugins and to the withdraw
   const bootId = '01234567-89ab-cdef-0123-456789abcdef';
   const options = { ...quickOptions(createHome(cleanup), 'a'), restMs: 1, bootId };
   const tuning = { ...options.tuning, highFree: 4, withdrawAfterMs: 1 };
-  const agent = await found(cleanup, { ...options, tuning }, 'default=10.83.0.0/27,block=29');
+  const agent = await foundAndStart(
+    cleanup,
+    { ...options, tuning },
+    'default=10.83.0.0/27,block=29',
+  );
   const file = join(options.runDir ?? '', bootId, 'pools', 'default', 'pool.json');
   expect(JSON.parse(readFileSync(file, 'utf8'))).toMatchObject({ restMs: 1 });
   const pods = Array.from({ length: 10 }, (_, at) => `pod-${at}`);
@@ -34,7 +38,7 @@ it('an embedded agent applies its cooldown option to plugins and to the withdraw
 it('an embedded agent serves the local API and metrics until it stops, and cleans up if its port is taken', async () => {
   const home = createHome(cleanup);
   const servers = { api: true, http: `127.0.0.1:${await freePort()}` };
-  const agent = await found(
+  const agent = await foundAndStart(
     cleanup,
     { ...quickOptions(home, 'a'), ...servers },
     'default=10.83.0.0/24',
@@ -44,7 +48,7 @@ it('an embedded agent serves the local API and metrics until it stops, and clean
   expect(await (await fetch(`http://${servers.http}/metrics`)).text()).toContain('hedgerow_');
 
   const second = { ...quickOptions(home, 'b'), ...servers };
-  await expect(found(cleanup, second, 'default=10.84.0.0/24')).rejects.toThrow(/^http: /);
+  await expect(foundAndStart(cleanup, second, 'default=10.84.0.0/24')).rejects.toThrow(/^http: /);
   await agent.stop();
   for (const name of ['a', 'b']) expect(existsSync(join(home, name, 'run/api.sock'))).toBe(false);
   await start(cleanup, second);

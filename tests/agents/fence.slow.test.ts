@@ -14,7 +14,7 @@ import { openAllocator } from '@hedgerow/node-agent/allocator';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { createCleanup } from '../support/cleanup.ts';
 import { addressOf } from '../support/cni.ts';
-import { enter, found, quickOptions, start } from '../support/embedded.ts';
+import { foundAndStart, joinAndStart, quickOptions, start } from '../support/embedded.ts';
 import { createHome, createNode } from '../support/testNode.ts';
 import { until } from '../support/until.ts';
 
@@ -36,7 +36,7 @@ const optionsOf = (name: string): AgentOptions => ({
 });
 
 async function joined(sponsor: Agent, name: string) {
-  const agent = await enter(cleanup, optionsOf(name), must(sponsor.createToken()));
+  const agent = await joinAndStart(cleanup, optionsOf(name), must(sponsor.createToken()));
   must(await agent.untilReady());
   await until(`${name} is known`, () => sponsor.members().some((each) => each.name === name));
   return agent;
@@ -44,7 +44,7 @@ async function joined(sponsor: Agent, name: string) {
 
 /** The operator `alder`, and plain members of these names. */
 async function cluster(spec: string, ...names: string[]) {
-  const alder = await found(cleanup, optionsOf('alder'), `${pool}=${spec}`);
+  const alder = await foundAndStart(cleanup, optionsOf('alder'), `${pool}=${spec}`);
   must(await alder.untilReady());
   const agents = [alder];
   for (const name of names) agents.push(await joined(alder, name));
@@ -136,7 +136,7 @@ it('held addresses stay fenced after a migration ends, across a restart and on a
 });
 
 it('an agent releases a held address that is on no interface, unless it is blind', async () => {
-  const alder = await found(cleanup, quickOptions(home, 'alder'), `${pool}=10.174.0.0/24`);
+  const alder = await foundAndStart(cleanup, quickOptions(home, 'alder'), `${pool}=10.174.0.0/24`);
   must(await take(alder, { step: 'begin' }));
   must(await take(alder, { step: 'imported', held: ['10.174.0.9'] }));
   expect(must(await take(alder, { step: 'end' })).fenced).toEqual(['10.174.0.9/32']);

@@ -6,14 +6,14 @@ import { type Condition, warningText } from '@hedgerow/core/internal/diagnostics
 import { afterEach, describe, expect, it } from 'vitest';
 import { createCleanup } from '../support/cleanup.ts';
 import { callCni } from '../support/cni.ts';
-import { timing } from '../support/hostCluster.ts';
+import { shortTimerFlags } from '../support/hostCluster.ts';
 import { requires } from '../support/requires.ts';
 import {
   createHome,
   createNode,
   hedgerow,
   hedgerowIpam,
-  networkOf,
+  networkConfig,
   type TestNode,
 } from '../support/testNode.ts';
 import { until } from '../support/until.ts';
@@ -29,11 +29,11 @@ async function twoNodes() {
     await createNode(cleanup, home, 'birch'),
   ];
   const token = await alder.init('default=10.77.0.0/24,block=28', `--authority-key=${key}`);
-  const first = alder.start(...timing);
+  const first = alder.start(...shortTimerFlags);
   await first.untilReady();
   expect(await noticesOf(alder)).toBe('');
   await birch.join(token);
-  const second = birch.start(...timing);
+  const second = birch.start(...shortTimerFlags);
   await second.untilReady();
   /** Runs the promotion that a message advises. */
   const follow = async (node: TestNode, advice: string): Promise<void> => {
@@ -98,7 +98,7 @@ describe.skipIf(requires({ binaries: [hedgerow, hedgerowIpam] }))('a cluster of 
     const call = {
       plugin: hedgerowIpam,
       containerId: 'web',
-      config: networkOf(runDir),
+      config: networkConfig(runDir),
       netns: '/proc/self/ns/net',
     };
     expect((await callCni({ ...call, verb: 'ADD' })).ok).toBe(true);
@@ -120,7 +120,7 @@ describe.skipIf(requires({ binaries: [hedgerow, hedgerowIpam] }))('a cluster of 
       'hedgerow.db-wal',
       'key',
     ]);
-    const again = birch.start(...timing);
+    const again = birch.start(...shortTimerFlags);
     // The old member counts as the third one, so the new one gets no guardians and no space until it is gone.
     await until('status advises a force-forget', async () =>
       /hedgerow forget .*--unsafe/.test((await alder.cli('status', '--verbose')).stdout),

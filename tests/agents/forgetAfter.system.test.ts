@@ -5,7 +5,7 @@ import type { Tuning } from '@hedgerow/core/cluster';
 import { type Agent, type AgentOptions, createAgent, joinCluster } from '@hedgerow/node-agent';
 import { afterEach, expect, it } from 'vitest';
 import { createCleanup } from '../support/cleanup.ts';
-import { found, quick, quickOptions, start } from '../support/embedded.ts';
+import { fastTuning, foundAndStart, quickOptions, start } from '../support/embedded.ts';
 import { freePort } from '../support/freePort.ts';
 import { createHome } from '../support/testNode.ts';
 import { until } from '../support/until.ts';
@@ -18,7 +18,7 @@ const forgetAfterMs = 2_000;
 /** Members n0, n1, ... with guardians. The option is set on none of them until `restart`. */
 async function form(size: number, role: 'member' | 'operator', more: Partial<Tuning> = {}) {
   const home = createHome(cleanup);
-  const tuning = { ...quick, heartbeatMs: 500, ...more };
+  const tuning = { ...fastTuning, heartbeatMs: 500, ...more };
   // A member that restarts is found at its old port.
   const ports: number[] = [];
   while (ports.length < size) ports.push(await freePort());
@@ -27,7 +27,7 @@ async function form(size: number, role: 'member' | 'operator', more: Partial<Tun
     listen: [`/ip4/127.0.0.1/tcp/${ports[at]}`],
     tuning,
   });
-  const agents = [await found(cleanup, optionsOf(0), 'default=10.80.0.0/16,block=28')];
+  const agents = [await foundAndStart(cleanup, optionsOf(0), 'default=10.80.0.0/16,block=28')];
   const agent = (at: number): Agent => agents[at] as Agent;
   const token = must(agent(0).createToken({ role }));
   for (let at = 1; at < size; at++) {

@@ -3,7 +3,7 @@
 import { type DrainReport, type ForgetReport, must } from '@hedgerow/node-agent';
 import { afterEach, expect, it } from 'vitest';
 import { createCleanup } from '../support/cleanup.ts';
-import { enter, quickOptions } from '../support/embedded.ts';
+import { joinAndStart, quickOptions } from '../support/embedded.ts';
 import { createHome, createNode } from '../support/testNode.ts';
 import { until } from '../support/until.ts';
 
@@ -16,8 +16,8 @@ it('forget takes several members, and changes nothing unless it accepts all', as
   const token = await init('default=10.62.0.0/20,block=26');
   const alder = start('--heartbeat=1s');
   await alder.untilReady();
-  const birch = await enter(cleanup, quickOptions(home, 'birch'), token);
-  const cedar = await enter(cleanup, quickOptions(home, 'cedar'), token);
+  const birch = await joinAndStart(cleanup, quickOptions(home, 'birch'), token);
+  const cedar = await joinAndStart(cleanup, quickOptions(home, 'cedar'), token);
   for (const agent of [birch, cedar])
     must(await agent.allocate({ pool: 'default', attachment: 'daemon', waitMs: 60_000 }));
   const members = [birch.member, cedar.member];

@@ -6,10 +6,10 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import type { AgentProcess, AgentStatus } from '../support/agentProcess.ts';
 import { type Cleanup, createCleanup } from '../support/cleanup.ts';
 import { addressOf, callCni } from '../support/cni.ts';
-import { timing } from '../support/hostCluster.ts';
+import { shortTimerFlags } from '../support/hostCluster.ts';
 import { createNodes, formCluster, startReady } from '../support/processCluster.ts';
 import { requires } from '../support/requires.ts';
-import { hedgerow, hedgerowIpam, networkOf, type TestNode } from '../support/testNode.ts';
+import { hedgerow, hedgerowIpam, networkConfig, type TestNode } from '../support/testNode.ts';
 import { until } from '../support/until.ts';
 
 type Keepers = readonly { readonly guardians?: { readonly members: readonly string[] } }[];
@@ -28,7 +28,7 @@ describe.skipIf(requires({ binaries: [hedgerow, hedgerowIpam] }))('a forgotten m
     cleanup = createCleanup();
     const nodes = await createNodes(cleanup, ['alder', 'birch', 'cedar']);
     const formed = await formCluster(nodes, ['default=10.77.0.0/24,block=28'], (node) =>
-      startReady(node, ...timing),
+      startReady(node, ...shortTimerFlags),
     );
     [first, , victim] = nodes;
     token = formed.token;
@@ -52,7 +52,7 @@ describe.skipIf(requires({ binaries: [hedgerow, hedgerowIpam] }))('a forgotten m
       if (code !== 0) throw new Error(stderr);
       return true;
     });
-    agent = victim.start(...timing, ...args);
+    agent = victim.start(...shortTimerFlags, ...args);
     return until('it knows', async () => {
       const status = await agent.status();
       return status.state === 'quarantined' && status;
@@ -95,12 +95,12 @@ describe.skipIf(requires({ binaries: [hedgerow, hedgerowIpam] }))('a forgotten m
     expect(alarms).toMatchObject([{ code: 'forgotten', message: counted }]);
     const refused = { code: 11, details: expect.stringContaining('this host was forgotten') };
     expect((await victim.cni('ADD', 'c2', { waitMs: 0 })).answer).toMatchObject(refused);
-    const config = { ...networkOf(victim.place.runDir), cniVersion: '1.1.0' };
+    const config = { ...networkConfig(victim.place.runDir), cniVersion: '1.1.0' };
     const status = { plugin: hedgerowIpam, verb: 'STATUS', containerId: '', config } as const;
     expect((await callCni(status)).answer).toMatchObject({ ...refused, code: 50 });
     await agent.stop();
     expect((await victim.cni('ADD', 'c2', { waitMs: 0 })).answer).toMatchObject(refused);
-    agent = victim.start(...timing);
+    agent = victim.start(...shortTimerFlags);
     await until('it counts again', async () => (await alarm()).includes('1 address is still'));
     expect((await victim.cni('DEL', 'c1')).ok).toBe(true);
     await nothingLives();
@@ -108,7 +108,7 @@ describe.skipIf(requires({ binaries: [hedgerow, hedgerowIpam] }))('a forgotten m
   });
 
   it('returns as a new member with `rejoin`, once its containers have ended', async () => {
-    const config = networkOf(victim.place.runDir);
+    const config = networkConfig(victim.place.runDir);
     // A network namespace that is there for as long as the test.
     const pod = { plugin: hedgerowIpam, containerId: 'c1', netns: `/proc/${process.pid}/ns/net` };
     addressOf(await callCni({ ...pod, verb: 'ADD', config }));
@@ -141,7 +141,7 @@ describe.skipIf(requires({ binaries: [hedgerow, hedgerowIpam] }))('a forgotten m
       code: 0,
       stdout: expect.stringContaining('is still a member'),
     });
-    agent = victim.start(...timing);
+    agent = victim.start(...shortTimerFlags);
     expect((await agent.untilReady()).member).not.toBe(member);
     addressOf(await victim.cni('ADD', 'c2'));
   });
@@ -155,7 +155,7 @@ describe.skipIf(requires({ binaries: [hedgerow, hedgerowIpam] }))('a forgotten m
     await agent.stop();
     writeFileSync(join(victim.place.stateDir, 'hedgerow.db'), 'damaged'.repeat(1000));
     await victim.json('rejoin', token);
-    agent = victim.start(...timing);
+    agent = victim.start(...shortTimerFlags);
     await agent.untilReady();
     expect(await agent.ask('/v1/durable')).toEqual([]);
     expect((await victim.cli('events')).stdout).toContain(`${peer?.address} of peer`);
@@ -171,13 +171,13 @@ describe.skipIf(requires({ binaries: [hedgerow, hedgerowIpam] }))('a forgotten m
   it('rejoins automatically with --rejoin, once its containers have ended', async () => {
     const file = join(victim.place.stateDir, '..', 'token');
     writeFileSync(file, `${token}\n`, { mode: 0o600 });
-    const config = networkOf(victim.place.runDir);
+    const config = networkConfig(victim.place.runDir);
     const pod = { plugin: hedgerowIpam, containerId: 'c1', netns: `/proc/${process.pid}/ns/net` };
     addressOf(await callCni({ ...pod, verb: 'ADD', config }));
     await forgetAndRestart('--rejoin', file);
     expect((await callCni({ ...pod, verb: 'DEL', config })).ok).toBe(true);
     expect(await agent.ended).toBe(1);
-    agent = victim.start(...timing, '--rejoin', file);
+    agent = victim.start(...shortTimerFlags, '--rejoin', file);
     expect((await agent.untilReady()).member).not.toBe(member);
   });
 
@@ -193,11 +193,11 @@ describe.skipIf(requires({ binaries: [hedgerow, hedgerowIpam] }))('a forgotten m
       return JSON.stringify(await added()).includes('has sent no heartbeat');
     });
     // A failed start confirms nothing, however often a supervisor repeats it.
-    const refused = victim.start(...timing, '--listen', '/ip4/192.0.2.1/tcp/4710');
+    const refused = victim.start(...shortTimerFlags, '--listen', '/ip4/192.0.2.1/tcp/4710');
     expect(await refused.ended).toBe(1);
     expect(await added()).toMatchObject(stopped);
     await Promise.all(others.map(([, each]) => each.kill()));
-    agent = victim.start(...timing);
+    agent = victim.start(...shortTimerFlags);
     await until('it answers', () => agent.status());
     expect(await added()).toMatchObject({
       code: 11,
@@ -207,7 +207,7 @@ describe.skipIf(requires({ binaries: [hedgerow, hedgerowIpam] }))('a forgotten m
         /may have been reclaimed by other hosts; .*(guardians|this host cannot reach)/,
       ),
     });
-    for (const [node] of others) node.start(...timing);
+    for (const [node] of others) node.start(...shortTimerFlags);
     await agent.untilReady();
     addressOf(await victim.cni('ADD', 'c2'));
   });

@@ -3,7 +3,7 @@ import { cpSync, rmSync } from 'node:fs';
 import { type Agent, must } from '@hedgerow/node-agent';
 import { afterAll, expect, test } from 'vitest';
 import { createCleanup } from '../support/cleanup.ts';
-import { enter, found, quickOptions, start } from '../support/embedded.ts';
+import { foundAndStart, joinAndStart, quickOptions, start } from '../support/embedded.ts';
 import { freePort } from '../support/freePort.ts';
 import { createHome } from '../support/testNode.ts';
 import { until } from '../support/until.ts';
@@ -26,15 +26,15 @@ const forkAlarm = (agent: Agent) =>
 
 test('after a fork of the name log, the majority keeps its names, and the alarm says how to export the discarded ones', async () => {
   const { stateDir } = replica('alder');
-  let alder = await found(cleanup, replica('alder'), 'vpn=10.63.0.0/24,durable=only');
+  let alder = await foundAndStart(cleanup, replica('alder'), 'vpn=10.63.0.0/24,durable=only');
   await add(alder, 'desktop');
   await alder.stop();
   cpSync(stateDir, `${home}/backup`, { recursive: true });
   const listen = [`/ip4/127.0.0.1/tcp/${await freePort()}`];
   alder = await start(cleanup, { ...replica('alder'), listen });
   await alder.untilReady();
-  const birch = await enter(cleanup, replica('birch'), must(alder.createToken()));
-  const cedar = await enter(cleanup, replica('cedar'), must(alder.createToken()));
+  const birch = await joinAndStart(cleanup, replica('birch'), must(alder.createToken()));
+  const cedar = await joinAndStart(cleanup, replica('cedar'), must(alder.createToken()));
   await until('all vote', () => cedar.status().sharedNames?.voters.length === 3);
   const address = await add(birch, 'laptop');
   await alder.stop();

@@ -4,7 +4,7 @@ import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { must } from '@hedgerow/node-agent';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { createCleanup } from '../support/cleanup.ts';
-import { createSite, secret, untilOnly } from '../support/listedReplicas.ts';
+import { createSite, secret, untilMembersAre } from '../support/listedReplicas.ts';
 import { until } from '../support/until.ts';
 
 const cleanup = createCleanup();
@@ -70,7 +70,7 @@ it('a new cluster serves only once all listed replicas have joined, also after a
     await each.stop();
     expect(await each.result).toMatchObject({ error: { code: 'aborted' } });
   }
-  await untilOnly(...(await Promise.all([open(0, servers), open(1), open(2)])));
+  await untilMembersAre(...(await Promise.all([open(0, servers), open(1), open(2)])));
   expect(existsSync(socket)).toBe(true);
   const keys = [0, 1, 2].map((each) => readFileSync(`${volume(each)}/authority.key`, 'utf8'));
   expect(new Set(keys).size).toBe(1);

@@ -5,7 +5,7 @@ import { createInterface } from 'node:readline';
 import { must } from '@hedgerow/node-agent';
 import { afterEach, expect, it } from 'vitest';
 import { createCleanup } from '../support/cleanup.ts';
-import { createSite, secret, untilOnly } from '../support/listedReplicas.ts';
+import { createSite, secret, untilMembersAre } from '../support/listedReplicas.ts';
 import { until } from '../support/until.ts';
 
 const cleanup = createCleanup();
@@ -45,7 +45,7 @@ it('replicas found exactly one cluster although all are killed at each step of t
     );
   }
   const all = await openThree();
-  await untilOnly(...all);
+  await untilMembersAre(...all);
   const laptop = await until('the cluster serves', async () =>
     must(await all[0].allocate('laptop')),
   );

@@ -5,7 +5,7 @@ import type { Message } from '@hedgerow/core/cluster';
 import { expect, it, vi } from 'vitest';
 import { Sessions } from '../../packages/node-agent/src/transport/sessions.ts';
 import { createCleanup } from '../support/cleanup.ts';
-import { embedCluster, quickOptions, viewOf } from '../support/embedded.ts';
+import { embedCluster, quickOptions, serializedView } from '../support/embedded.ts';
 import { createHome } from '../support/testNode.ts';
 import { until } from '../support/until.ts';
 
@@ -33,7 +33,7 @@ it('an idle cluster exchanges only anti-entropy hashes and heartbeats', async ()
         const connected = peers.filter((peer) => peer.connected);
         return state === 'ready' && waiting.length === 0 && connected.length === 2;
       });
-      return isSettled && new Set(agents.map(viewOf)).size === 1;
+      return isSettled && new Set(agents.map(serializedView)).size === 1;
     });
     expect(sent).toContain('grant');
     // Wait for the messages in flight, and then for ten rounds with only hashes.

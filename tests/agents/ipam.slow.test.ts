@@ -5,7 +5,7 @@ import { type Ipam, type IpamOptions, must, openIpam } from '@hedgerow/node-agen
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { errorCodes } from '../../packages/node-agent/src/library/errors.ts';
 import { createCleanup } from '../support/cleanup.ts';
-import { quick } from '../support/embedded.ts';
+import { fastTuning } from '../support/embedded.ts';
 import { applyFsGroup } from '../support/fsGroup.ts';
 import { createHome } from '../support/testNode.ts';
 import { until } from '../support/until.ts';
@@ -26,7 +26,7 @@ async function tryOpen(name: string, more: Partial<IpamOptions> = {}) {
     name,
     pools: ['vpn=10.218.0.0/24'],
     listen: ['/ip4/127.0.0.1/tcp/0'],
-    tuning: { ...quick, heartbeatMs: 1_000 },
+    tuning: { ...fastTuning, heartbeatMs: 1_000 },
     ...more,
   });
   if (opened.ok) cleanup.add(name, opened.value.close);

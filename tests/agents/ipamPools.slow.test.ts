@@ -6,7 +6,7 @@ import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { createCleanup } from '../support/cleanup.ts';
 import { freePort } from '../support/freePort.ts';
 import { requires } from '../support/requires.ts';
-import { fillUp, mountSmallDisk } from '../support/smallDisk.ts';
+import { fillDisk, mountSmallDisk } from '../support/smallDisk.ts';
 import { createHome } from '../support/testNode.ts';
 
 const cleanup = createCleanup();
@@ -128,7 +128,7 @@ it.skipIf(requires({ root: true }))('a full disk fails allocate() with `storage`
   await mountSmallDisk(cleanup, home, '8m');
   const { ipam, get } = await monitored('vpn=10.218.0.0/24');
   const early = must(await ipam.allocate('early'));
-  const ballast = fillUp(home);
+  const ballast = fillDisk(home);
   await expect.poll(() => ipam.allocate('late', { waitMs: 500 })).toMatchObject(refused('storage'));
   expect(await get('/readyz')).toBe('names: storage\n');
   expect(must(await ipam.list({ allowStale: true })).allocations[0]).toMatchObject(early[0]);

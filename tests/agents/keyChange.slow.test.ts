@@ -4,7 +4,13 @@ import { joinCluster } from '@hedgerow/node-agent';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { renewMember } from '../../packages/node-agent/src/agent/operations/members.ts';
 import { type Cleanup, createCleanup } from '../support/cleanup.ts';
-import { enter, found, quick, quickOptions, start } from '../support/embedded.ts';
+import {
+  fastTuning,
+  foundAndStart,
+  joinAndStart,
+  quickOptions,
+  start,
+} from '../support/embedded.ts';
 import { createHome } from '../support/testNode.ts';
 import { until } from '../support/until.ts';
 
@@ -17,10 +23,10 @@ afterEach(() => cleanup.run());
 it('rotating the pre-shared key invalidates the old one, and a member that was off can renew its key', async () => {
   const home = createHome(cleanup);
   const at = (name: string) => quickOptions(home, name);
-  const a = await found(cleanup, at('a'), 'default=10.9.0.0/22,block=28');
+  const a = await foundAndStart(cleanup, at('a'), 'default=10.9.0.0/22,block=28');
   const old = must(a.createToken());
-  const b = await enter(cleanup, at('b'), old);
-  const away = await enter(cleanup, at('c'), old);
+  const b = await joinAndStart(cleanup, at('b'), old);
+  const away = await joinAndStart(cleanup, at('c'), old);
   await until('a knows both by name', () => a.members().every(({ name }) => name !== ''));
   await away.stop();
   expect(b.changeKey()).toMatchObject({ error: { code: 'not-allowed' } });
@@ -37,7 +43,7 @@ it('rotating the pre-shared key invalidates the old one, and a member that was o
   };
   await until('b has the new key', () => lacking().join() === 'c');
   const fresh = must(a.createToken());
-  const d = await enter(cleanup, at('d'), fresh);
+  const d = await joinAndStart(cleanup, at('d'), fresh);
   expect(await joinCluster({ stateDir: at('e').stateDir, token: old })).toMatchObject({ ok: true });
   await until('d has it too', () => lacking().includes('c') && !lacking().includes('d'));
 
@@ -48,7 +54,7 @@ it('rotating the pre-shared key invalidates the old one, and a member that was o
   // The members answer c, so its plan removes none of them, however long it has missed them.
   const stale = await start(cleanup, {
     ...at('c'),
-    tuning: { ...quick, heartbeatMs: 100, reclaimMs: 500 },
+    tuning: { ...fastTuning, heartbeatMs: 100, reclaimMs: 500 },
   });
   const plan = await until('c is told to renew its key', () => {
     const { recovery = [], upMs } = stale.status();

@@ -3,20 +3,26 @@ import { must } from '@hedgerow/core';
 import { type Agent, joinCluster } from '@hedgerow/node-agent';
 import { afterAll, describe, expect, it } from 'vitest';
 import { createCleanup } from '../support/cleanup.ts';
-import { found, quick, quickOptions, start, viewOf } from '../support/embedded.ts';
+import {
+  fastTuning,
+  foundAndStart,
+  quickOptions,
+  serializedView,
+  start,
+} from '../support/embedded.ts';
 import { createHome } from '../support/testNode.ts';
 import { until } from '../support/until.ts';
 
 const cleanup = createCleanup();
 afterAll(() => cleanup.run());
 
-const tuning = { ...quick, meshUpTo: 3, neighbours: 1, heartbeatMs: 500 };
+const tuning = { ...fastTuning, meshUpTo: 3, neighbours: 1, heartbeatMs: 500 };
 const others = Array.from({ length: 7 }, (_, at) => `n${at + 1}`);
 
 async function form(): Promise<readonly Agent[]> {
   const home = createHome(cleanup);
   const optionsOf = (name: string) => ({ ...quickOptions(home, name), tuning });
-  const agents = [await found(cleanup, optionsOf('n0'), 'default=10.80.0.0/16,block=28')];
+  const agents = [await foundAndStart(cleanup, optionsOf('n0'), 'default=10.80.0.0/16,block=28')];
   for (const name of others) {
     const token = must((agents[0] as Agent).createToken({ role: 'operator' }));
     const options = optionsOf(name);
@@ -39,7 +45,7 @@ describe('eight members in a partial mesh', () => {
       ),
     );
     expect(new Set(held.map(({ address }) => address)).size).toBe(agents.length);
-    await until('all know the same', () => new Set(agents.map(viewOf)).size === 1);
+    await until('all know the same', () => new Set(agents.map(serializedView)).size === 1);
     await until('each has guardians', () =>
       agents.every((agent) => agent.status().guardians.members.length >= 4),
     );

@@ -1,7 +1,7 @@
 // No file aborts a replica that has a heap of 256 MB.
 
 import { test } from 'vitest';
-import { expectImports, huge, type LargeFile } from './largeImport.ts';
+import { expectImports, type LargeFile, repeatTo100MiB } from './largeImport.ts';
 
 function fullPool(): string {
   const rows = Array.from({ length: 65_536 }, (_, at) => ({
@@ -13,10 +13,10 @@ function fullPool(): string {
 }
 
 const files: readonly LargeFile[] = [
-  [() => `[${huge('{"address":"10.8.0.2"},')}{}]`, 'more than 65536 rows'],
-  [() => `[{"note":[${huge('{},')}{}]}]`, 'larger than 1 MiB'],
-  [() => `name,address\n${huge('a,10.8.0.2\n')}`, 'more than 65536 rows'],
-  [() => `name,address\n${huge(',')}`, 'larger than 1 MiB'],
+  [() => `[${repeatTo100MiB('{"address":"10.8.0.2"},')}{}]`, 'more than 65536 rows'],
+  [() => `[{"note":[${repeatTo100MiB('{},')}{}]}]`, 'larger than 1 MiB'],
+  [() => `name,address\n${repeatTo100MiB('a,10.8.0.2\n')}`, 'more than 65536 rows'],
+  [() => `name,address\n${repeatTo100MiB(',')}`, 'larger than 1 MiB'],
   [fullPool, '65536 addresses'],
 ];
 

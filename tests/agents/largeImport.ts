@@ -11,7 +11,7 @@ import { createHome } from '../support/testNode.ts';
 export type LargeFile = readonly [content: () => string, outcome: string];
 
 /** Repeats the text to 100 MiB. */
-export const huge = (text: string): string => text.repeat((100 * 2 ** 20) / text.length);
+export const repeatTo100MiB = (text: string): string => text.repeat((100 * 2 ** 20) / text.length);
 
 /** Expects each file's outcome from both the library and the command line. */
 export async function expectImports(files: readonly LargeFile[]): Promise<void> {

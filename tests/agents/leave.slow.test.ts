@@ -5,7 +5,7 @@ import { must } from '@hedgerow/core';
 import { createAgent } from '@hedgerow/node-agent';
 import { afterEach, expect, it } from 'vitest';
 import { createCleanup } from '../support/cleanup.ts';
-import { enter, found, quickOptions, start } from '../support/embedded.ts';
+import { foundAndStart, joinAndStart, quickOptions, start } from '../support/embedded.ts';
 import { createNodes, formCluster, startReady } from '../support/processCluster.ts';
 import { createHome } from '../support/testNode.ts';
 import { until } from '../support/until.ts';
@@ -15,9 +15,13 @@ afterEach(() => cleanup.run());
 
 it('a node completes its leave after its agent restarts midway, and then refuses to start', async () => {
   const home = createHome(cleanup);
-  const first = await found(cleanup, quickOptions(home, 'a'), 'default=10.84.0.0/24,block=28');
+  const first = await foundAndStart(
+    cleanup,
+    quickOptions(home, 'a'),
+    'default=10.84.0.0/24,block=28',
+  );
   const options = quickOptions(home, 'b');
-  const before = await enter(cleanup, options, must(first.createToken()));
+  const before = await joinAndStart(cleanup, options, must(first.createToken()));
   const attachment = 'pod';
   must(await before.allocate({ pool: 'default', attachment, waitMs: 20_000 }));
   await until('it knows the other', () => before.leave().ok);

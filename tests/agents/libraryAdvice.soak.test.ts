@@ -6,7 +6,7 @@ import { type Ipam, type IpamOptions, must, openIpam } from '@hedgerow/node-agen
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { withPublicCode } from '../../packages/node-agent/src/library/errors.ts';
 import { createCleanup } from '../support/cleanup.ts';
-import { quick } from '../support/embedded.ts';
+import { fastTuning } from '../support/embedded.ts';
 import { createHome } from '../support/testNode.ts';
 import { until } from '../support/until.ts';
 
@@ -19,7 +19,7 @@ async function open(name: string, more: Partial<IpamOptions>): Promise<Ipam> {
     stateDir: join(home, name),
     name: `${name}:5710`,
     listen: ['/ip4/127.0.0.1/tcp/0'],
-    tuning: { ...quick, heartbeatMs: 1_000 },
+    tuning: { ...fastTuning, heartbeatMs: 1_000 },
   };
   const ipam = must(await openIpam({ ...options, ...more }));
   cleanup.add(name, ipam.close);

@@ -3,7 +3,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { contains, prefixOf } from '@hedgerow/core/address';
 import { afterEach, beforeEach, expect, it } from 'vitest';
-import { type AgentProcess, type AgentStatus, logOf } from '../support/agentProcess.ts';
+import { type AgentProcess, type AgentStatus, logTail } from '../support/agentProcess.ts';
 import { type Cleanup, createCleanup } from '../support/cleanup.ts';
 import { addressOf } from '../support/cni.ts';
 import { formCluster, startReady } from '../support/processCluster.ts';
@@ -56,7 +56,7 @@ it('an agent exits with code 0 on SIGTERM, and leaves no socket behind', async (
   const socket = `${a.place.runDir}/api.sock`;
   expect(existsSync(socket)).toBe(true);
   process.kill(agent.pid, 'SIGTERM');
-  expect(await agent.ended, logOf(a.place)).toBe(0);
+  expect(await agent.ended, logTail(a.place)).toBe(0);
   expect(existsSync(socket)).toBe(false);
   const heartbeat = JSON.parse(readFileSync(`${a.place.runDir}/agent.json`, 'utf8'));
   expect(heartbeat).toMatchObject({ ready: false, reasons: ['the agent is stopped'] });

@@ -9,7 +9,7 @@ import { createNodes, formCluster, untilGuarded } from '../support/processCluste
 import { releaseBuild } from '../support/releases.ts';
 import { requires } from '../support/requires.ts';
 import { isSoak } from '../support/sample.ts';
-import { networkOf, type TestNode, thisBuild } from '../support/testNode.ts';
+import { networkConfig, type TestNode, thisBuild } from '../support/testNode.ts';
 import { until } from '../support/until.ts';
 
 const cleanup = createCleanup();
@@ -87,7 +87,7 @@ function addRequested(
   waitMs: number,
 ): Promise<CniAnswer> {
   const args = `IgnoreUnknown=true;K8S_POD_NAMESPACE=lab;K8S_POD_NAME=${pod};IP=${address}`;
-  const config = networkOf(node.place.runDir, { pool: 'four', waitMs });
+  const config = networkConfig(node.place.runDir, { pool: 'four', waitMs });
   return callCni({ plugin: thisBuild.hedgerowIpam, verb: 'ADD', containerId: pod, args, config });
 }
 
@@ -166,7 +166,7 @@ it('a migrating VM gets no second address on a target that was off, or on a rena
   await formCluster([alder, birch], [four], (node) => hosts.start(node));
   const addOn = (name: string, node: TestNode, pod: string): Promise<CniAnswer> => {
     const args = `K8S_POD_NAMESPACE=lab;K8S_POD_NAME=${pod}`;
-    const config = { ...networkOf(node.place.runDir, { pool: 'four', waitMs: 30_000 }), name };
+    const config = { ...networkConfig(node.place.runDir, { pool: 'four', waitMs: 30_000 }), name };
     return callCni({ plugin: thisBuild.hedgerowIpam, verb: 'ADD', containerId: pod, args, config });
   };
   addressesOf(await hosts.add(birch, 'web-0'));

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { type AgentOptions, type DrainReport, type ForgetReport, must } from '@hedgerow/node-agent';
 import { afterEach, expect, it } from 'vitest';
 import { createCleanup } from '../support/cleanup.ts';
-import { enter, quick, quickOptions } from '../support/embedded.ts';
+import { fastTuning, joinAndStart, quickOptions } from '../support/embedded.ts';
 import { createHome, createNode } from '../support/testNode.ts';
 import { until } from '../support/until.ts';
 
@@ -18,15 +18,15 @@ it('the survivor force-forgets a drained and a lost node', { timeout: 240_000 },
   const home = createHome(cleanup);
   const optionsOf = (name: string): AgentOptions => ({
     ...quickOptions(home, name),
-    tuning: { ...quick, heartbeatMs, syncMs: 1_000 },
+    tuning: { ...fastTuning, heartbeatMs, syncMs: 1_000 },
   });
   const heartbeat = `--heartbeat=${heartbeatMs / 1000}s`;
   const { cli, init, place, start } = await createNode(cleanup, home, 'survivor');
   const token = await init('default=10.62.0.0/20,block=26');
   const survivor = start(heartbeat);
   await survivor.untilReady();
-  const drained = await enter(cleanup, optionsOf('drained'), token);
-  const lost = await enter(cleanup, optionsOf('lost'), token);
+  const drained = await joinAndStart(cleanup, optionsOf('drained'), token);
+  const lost = await joinAndStart(cleanup, optionsOf('lost'), token);
   const cutOffNode = await createNode(cleanup, home, 'cut-off');
   await cutOffNode.join(token);
   const cutOff = cutOffNode.start(heartbeat);
@@ -53,7 +53,7 @@ it('the survivor force-forgets a drained and a lost node', { timeout: 240_000 },
   const deleted = [drained.member, cutOffId];
   await order([], deleted);
   await until('the connection has timed out', async () => !(await about(cutOffId)).isConnected);
-  const joining = await enter(cleanup, optionsOf('joining'), token);
+  const joining = await joinAndStart(cleanup, optionsOf('joining'), token);
   const key = join(place.stateDir, 'authority.key');
   const flags = ['--now', '--wait', '--yes', '--unsafe', '--authority-key', key];
   const { code, stderr } = await cli('forget', ...deleted, ...flags);

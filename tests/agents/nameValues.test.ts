@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { type Ipam, type IpamOptions, isIpamError, must, openIpam } from '@hedgerow/node-agent';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { createCleanup } from '../support/cleanup.ts';
-import { quick } from '../support/embedded.ts';
+import { fastTuning } from '../support/embedded.ts';
 import { createHome } from '../support/testNode.ts';
 
 const cleanup = createCleanup();
@@ -20,7 +20,7 @@ async function open(name: string, more: Partial<IpamOptions> = {}): Promise<Ipam
       name,
       pools: ['vpn=10.217.0.0/24', 'six=fd00:217::/112'],
       listen: ['/ip4/127.0.0.1/tcp/0'],
-      tuning: { ...quick, heartbeatMs: 1_000 },
+      tuning: { ...fastTuning, heartbeatMs: 1_000 },
       log: { debug: write, info: write, warn: write, error: write },
       ...more,
     }),

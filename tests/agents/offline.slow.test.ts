@@ -6,7 +6,7 @@ import { type Agent, type AgentOptions, createAgent } from '@hedgerow/node-agent
 import { afterEach, expect, it, vi } from 'vitest';
 import { statusText } from '../../packages/node-agent/src/cli/text/statusText.ts';
 import { createCleanup } from '../support/cleanup.ts';
-import { enter, found, quickOptions, start } from '../support/embedded.ts';
+import { foundAndStart, joinAndStart, quickOptions, start } from '../support/embedded.ts';
 import { createHome } from '../support/testNode.ts';
 import { until } from '../support/until.ts';
 
@@ -32,10 +32,10 @@ const untilOffline = (agent: Agent, state: string) =>
 it('a node that boots alone uses its offline blocks only before they expire, with a valid clock and the same machine id', async () => {
   const home = createHome(cleanup);
   const hubOptions = quickOptions(home, 'hub');
-  const hub = await found(cleanup, hubOptions, 'default=10.83.0.0/24,block=29');
+  const hub = await foundAndStart(cleanup, hubOptions, 'default=10.83.0.0/24,block=29');
   const machine = { machine: `${'a'.repeat(31)}1` };
   const options = { ...quickOptions(home, 'edge'), offlineBlocks: 2, machine };
-  let edge = await enter(cleanup, options, must(hub.createToken()));
+  let edge = await joinAndStart(cleanup, options, must(hub.createToken()));
   const reboot = async (more: Partial<AgentOptions> = {}): Promise<void> => {
     await edge.stop();
     edge = await start(cleanup, { ...options, bootId: randomUUID(), ...more });
@@ -100,9 +100,9 @@ it('automatic offline blocks cover all containers in both families through repea
     'six=fd00:83::/64,block=124',
     'small=10.84.0.0/24',
   ];
-  const hub = await found(cleanup, quickOptions(home, 'hub'), ...pools);
+  const hub = await foundAndStart(cleanup, quickOptions(home, 'hub'), ...pools);
   const options = { ...quickOptions(home, 'edge'), autoOfflineBlocks: true };
-  let edge = await enter(cleanup, options, must(hub.createToken()));
+  let edge = await joinAndStart(cleanup, options, must(hub.createToken()));
   const startAll = async (): Promise<void> => {
     for (const pool of ['default', 'six'])
       for (let at = 0; at < 40; at++)

@@ -11,7 +11,14 @@ import { joinAsNewMember } from '../../packages/node-agent/src/agent/setup/joinA
 import { statusText } from '../../packages/node-agent/src/cli/text/statusText.ts';
 import { loadAuthorityKey, signerOf } from '../../packages/node-agent/src/identity/keys/index.ts';
 import { createCleanup } from '../support/cleanup.ts';
-import { embedCluster, enter, found, quick, quickOptions, start } from '../support/embedded.ts';
+import {
+  embedCluster,
+  fastTuning,
+  foundAndStart,
+  joinAndStart,
+  quickOptions,
+  start,
+} from '../support/embedded.ts';
 import { createHome } from '../support/testNode.ts';
 import { until } from '../support/until.ts';
 
@@ -22,7 +29,7 @@ afterEach(async () => {
 });
 
 const realNow = Date.now;
-const tuning = { ...quick, heartbeatMs: 300, forgetRestMs: 3_000 };
+const tuning = { ...fastTuning, heartbeatMs: 300, forgetRestMs: 3_000 };
 
 /** Three hosts with two pinned blocks each. */
 async function site() {
@@ -121,9 +128,9 @@ it('status reports no hold-down timer for pinned blocks, because `leave` would w
 
 it("status advises `forget --now` by member id if a new host has the forgotten host's name", async () => {
   const home = createHome(cleanup);
-  const hubOptions = { ...quickOptions(home, 'hub'), tuning: { ...quick, heartbeatMs: 300 } };
-  const hub = await found(cleanup, hubOptions, 'default=10.83.0.0/25,block=29');
-  const edge = await enter(cleanup, quickOptions(home, 'edge'), must(hub.createToken()));
+  const hubOptions = { ...quickOptions(home, 'hub'), tuning: { ...fastTuning, heartbeatMs: 300 } };
+  const hub = await foundAndStart(cleanup, hubOptions, 'default=10.83.0.0/25,block=29');
+  const edge = await joinAndStart(cleanup, quickOptions(home, 'edge'), must(hub.createToken()));
   must(await edge.allocate({ pool: 'default', attachment: 'db' }));
   const { member, network } = edge.status();
   await edge.stop();
@@ -134,7 +141,7 @@ it("status advises `forget --now` by member id if a new host has the forgotten h
     if (state === 'none' || state === 'refused') hub.forget('edge', { unsafe: { orders } });
     return state === 'done';
   });
-  await enter(cleanup, quickOptions(createHome(cleanup), 'edge'), must(hub.createToken()));
+  await joinAndStart(cleanup, quickOptions(createHome(cleanup), 'edge'), must(hub.createToken()));
   await until('the status gives the id', () =>
     statusText(hub.status(), { colour: false }).includes(
       `reuse them now with: hedgerow forget ${member} --now`,

@@ -4,7 +4,7 @@ import { afterEach, expect, it } from 'vitest';
 import type { AgentProcess } from '../support/agentProcess.ts';
 import { type Cleanup, createCleanup } from '../support/cleanup.ts';
 import { addressOf } from '../support/cni.ts';
-import { timing } from '../support/hostCluster.ts';
+import { shortTimerFlags } from '../support/hostCluster.ts';
 import { createHome, createNode, type TestNode } from '../support/testNode.ts';
 import { until } from '../support/until.ts';
 
@@ -32,11 +32,11 @@ it('containers get addresses of an added pool on every node, also after the foun
   )) as [TestNode, TestNode, TestNode];
   const token = await alder.init('default=10.77.0.0/24,block=28');
   const key = ['--authority-key', join(alder.place.stateDir, 'authority.key')];
-  const first = alder.start(...timing);
+  const first = alder.start(...shortTimerFlags);
   await first.untilReady();
   const joined = async (node: TestNode): Promise<AgentProcess> => {
     await node.join(token);
-    const agent = node.start(...timing);
+    const agent = node.start(...shortTimerFlags);
     await agent.untilReady();
     return agent;
   };

@@ -6,7 +6,7 @@ import {
   createHome,
   createNode,
   hedgerowIpam,
-  networkOf,
+  networkConfig,
   type TestNode,
 } from '../support/testNode.ts';
 import { until } from '../support/until.ts';
@@ -55,7 +55,7 @@ it('a gateway and exclusions that are set on one node apply on the others', asyn
   expect((await birch.cni('CHECK', 'c1', { prevResult: added.answer })).ok).toBe(true);
 
   expect((await birch.cni('DEL', 'c1')).ok).toBe(true);
-  const config = { ...networkOf(birch.place.runDir), args: { cni: { ips: [address] } } };
+  const config = { ...networkConfig(birch.place.runDir), args: { cni: { ips: [address] } } };
   const again = () => callCni({ plugin: hedgerowIpam, verb: 'ADD', containerId: 'c2', config });
   const refused = {
     ok: false,

@@ -12,7 +12,7 @@ import {
 } from '@hedgerow/node-agent';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { createCleanup } from '../support/cleanup.ts';
-import { quick } from '../support/embedded.ts';
+import { fastTuning } from '../support/embedded.ts';
 import { freePort } from '../support/freePort.ts';
 import { createHome } from '../support/testNode.ts';
 import { until } from '../support/until.ts';
@@ -31,7 +31,7 @@ const patiently = { waitMs: 120_000 };
 
 async function tryOpen(name: string, more: Partial<RangesOptions> = {}) {
   // An empty block that is no range returns to the reserve at once.
-  const tuning = { ...quick, heartbeatMs: 1_000, withdrawAfterMs: 500 };
+  const tuning = { ...fastTuning, heartbeatMs: 1_000, withdrawAfterMs: 500 };
   const opened = await openRanges({ stateDir: join(home, name), name, listen, tuning, ...more });
   if (opened.ok) cleanup.add(name, opened.value.close);
   return opened;

@@ -5,7 +5,13 @@ import { join } from 'node:path';
 import { type Agent, must, openIpam } from '@hedgerow/node-agent';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { createCleanup } from '../support/cleanup.ts';
-import { embedCluster, enter, found, quickOptions, start } from '../support/embedded.ts';
+import {
+  embedCluster,
+  foundAndStart,
+  joinAndStart,
+  quickOptions,
+  start,
+} from '../support/embedded.ts';
 import { createHome, createNode, type TestNode } from '../support/testNode.ts';
 import { until } from '../support/until.ts';
 
@@ -69,7 +75,7 @@ describe('after both hosts have changed their address', { timeout: 120_000 }, ()
 
   it('a token of another cluster is refused, and that of a stopped host gets a warning', async () => {
     const agent = await start(cleanup, optionsOf('birch'));
-    const other = await found(cleanup, optionsOf('other'), pool);
+    const other = await foundAndStart(cleanup, optionsOf('other'), pool);
     expect(await agent.reconnect(must(other.createToken()))).toMatchObject({
       error: { code: 'token-network' },
     });
@@ -94,12 +100,12 @@ it('reconnects two hosts that reach only each other', { timeout: 120_000 }, asyn
 it('removes no host while a token or the roster names an unknown one', {
   timeout: 120_000,
 }, async () => {
-  const old = await found(cleanup, optionsOf('old'), pool);
+  const old = await foundAndStart(cleanup, optionsOf('old'), pool);
   const invitation = must(old.createToken({ role: 'operator' }));
-  let spare = await enter(cleanup, optionsOf('spare'), invitation);
+  let spare = await joinAndStart(cleanup, optionsOf('spare'), invitation);
   must(await spare.untilReady());
   await spare.stop();
-  const successor = await enter(cleanup, optionsOf('new'), invitation);
+  const successor = await joinAndStart(cleanup, optionsOf('new'), invitation);
   await untilConnected(successor, 1);
   const token = must(successor.createToken());
   await Promise.all([old.stop(), successor.stop()]);

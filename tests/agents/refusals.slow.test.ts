@@ -17,7 +17,7 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { decodeToken, encodeToken } from '../../packages/node-agent/src/identity/token/index.ts';
 import { type Cleanup, createCleanup } from '../support/cleanup.ts';
 import { requires } from '../support/requires.ts';
-import type { Ran } from '../support/run.ts';
+import type { RunResult } from '../support/run.ts';
 import { createHome, createNode, hedgerow, type TestNode } from '../support/testNode.ts';
 
 const pool = 'default=10.77.0.0/24,block=28';
@@ -32,7 +32,7 @@ beforeEach(async () => {
 });
 afterEach(() => cleanup.run());
 
-function expectRefused(ran: Ran, words: RegExp, code = 1): void {
+function expectRefused(ran: RunResult, words: RegExp, code = 1): void {
   expect(ran).toMatchObject({ code, stdout: '' });
   expect(ran.stderr).toMatch(/^hedgerow: /m);
   expect(ran.stderr).toMatch(words);

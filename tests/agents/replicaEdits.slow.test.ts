@@ -5,7 +5,7 @@ import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import * as deciding from '../../packages/node-agent/src/library/replicas/decide.ts';
 import * as bugs from '../../packages/node-agent/src/support/bugs.ts';
 import { createCleanup } from '../support/cleanup.ts';
-import { createSite, untilOnly } from '../support/listedReplicas.ts';
+import { createSite, untilMembersAre } from '../support/listedReplicas.ts';
 import { until } from '../support/until.ts';
 
 const cleanup = createCleanup();
@@ -76,7 +76,7 @@ it('a cluster shrinks from five replicas to three in one edit, although a replic
     await until('it is ready', () => reopened.agent.status().state === 'ready');
     three.push(reopened);
   }
-  await untilOnly(...three);
+  await untilMembersAre(...three);
   await until('nothing waits', () =>
     three.every(({ agent }) => agent.status().waiting.length === 0),
   );

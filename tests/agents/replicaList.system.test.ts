@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs';
 import { type Ipam, must } from '@hedgerow/node-agent';
 import { afterEach, expect, it } from 'vitest';
 import { createCleanup } from '../support/cleanup.ts';
-import { createSite, secret, untilOnly } from '../support/listedReplicas.ts';
+import { createSite, secret, untilMembersAre } from '../support/listedReplicas.ts';
 import { until } from '../support/until.ts';
 
 const cleanup = createCleanup();
@@ -25,7 +25,7 @@ it('a cluster with a replica list survives the loss of each volume in turn, and 
     expect(all[at].agent.status().sharedNames?.voters).toHaveLength(3);
     await allocate(all[at], `device${at}`);
   }
-  await untilOnly(...all);
+  await untilMembersAre(...all);
   must(await all[1].setPool('more=10.219.0.0/24'));
   await closeAll(all);
   const [a] = await Promise.all([open(0), open(2)]);
@@ -51,7 +51,7 @@ it("the cluster removes a replica's old identity even after all replicas that kn
   await restartEach(entries.slice(0, 4));
   await restartEach(entries.slice(0, 4), wipe);
   await restartEach(entries.slice(0, 3));
-  await untilOnly(...all);
+  await untilMembersAre(...all);
   expect(must(await all[0].lookup('laptop'))).toEqual(laptop);
 });
 
@@ -77,7 +77,7 @@ it('empty replicas found no cluster while a listed one is down, and a lost major
   must(await a.remove([lostB, lostC], { force: true }));
   expect(await a.allocate('phone')).toMatchObject(refused('unverified'));
   const joined = must(await b.result);
-  await untilOnly(a, joined, must(await c.result));
+  await untilMembersAre(a, joined, must(await c.result));
   must(await a.import(must(await a.export()), { complete: true }));
   expect((await allocate(joined, 'phone'))[0].address).not.toBe(laptop[0].address);
 });
@@ -95,7 +95,7 @@ it('a cluster follows its replica list from one to three to five replicas and ba
       all[at] = await open(at, { replicas });
     }
     const dropped = all.splice(size);
-    await untilOnly(...all);
+    await untilMembersAre(...all);
     await closeAll(dropped);
     await allocate(all[0] as Ipam, `device${old.length}-${size}`);
   }
@@ -132,6 +132,6 @@ it('a cluster of invited replicas switches to a replica list, keeps an unlisted 
   await outdated.says('another `secret`');
   await outdated.stop();
   all[0] = await open(0, { secret: `new ${secret}` });
-  await untilOnly(...all, unlisted);
+  await untilMembersAre(...all, unlisted);
   expect(must(await all[0].lookup('laptop'))).toEqual(laptop);
 });

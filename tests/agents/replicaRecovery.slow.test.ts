@@ -5,7 +5,7 @@ import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import * as deciding from '../../packages/node-agent/src/library/replicas/decide.ts';
 import * as starting from '../../packages/node-agent/src/library/startMember.ts';
 import { createCleanup } from '../support/cleanup.ts';
-import { createSite, untilOnly } from '../support/listedReplicas.ts';
+import { createSite, untilMembersAre } from '../support/listedReplicas.ts';
 import { until } from '../support/until.ts';
 
 const cleanup = createCleanup();
@@ -74,7 +74,7 @@ it('remove() force-removes a lost majority by name, although successors with tho
   });
   must(await a.remove(names, { force: true }));
   await b.says('remove() with `force`');
-  await untilOnly(a, must(await b.result), must(await c.result));
+  await untilMembersAre(a, must(await b.result), must(await c.result));
   expect(must(await a.lookup('laptop'))).toEqual(laptop);
 });
 
@@ -114,7 +114,7 @@ it.each([{ moved: [0, 1] }, { moved: [1] }])(
       waiting[at] = await site.open(at, { alone: true });
     }
     const joined = must(await c.result);
-    await untilOnly(...waiting, joined);
+    await untilMembersAre(...waiting, joined);
     expect(must(await joined.lookup('laptop'))).toEqual(laptop);
     must(await joined.allocate('phone'));
   },
@@ -128,13 +128,13 @@ it('a listed replica joins as a new member if it is removed while it opens, or r
   });
   const replicas = site.entries.slice(0, 2);
   const b = await site.open(1, { replicas });
-  await untilOnly(a, b);
+  await untilMembersAre(a, b);
   must(await b.remove(b.id));
   expect(await b.allocate('laptop')).toMatchObject(refused('left', 'open it again'));
   await b.close();
   const dropped = site.begin(1, { replicas: site.entries.slice(0, 1) });
   expect(await dropped.result).toMatchObject(refused('left', 'Add its entry'));
-  await untilOnly(a, await site.open(1, { replicas }));
+  await untilMembersAre(a, await site.open(1, { replicas }));
 });
 
 it('a replica that never joined is not remembered as a former holder of its list entry', async () => {
@@ -167,7 +167,7 @@ it('remove() with force removes the old identities of invited replicas that lost
     all.every(({ agent }) => agent.members().filter(({ connected }) => connected).length === 3),
   );
   must(await all[0].remove(['replica1', 'replica2'], { force: true }));
-  await untilOnly(...all);
+  await untilMembersAre(...all);
   await until('all are ready', () => all.every(({ agent }) => agent.status().state === 'ready'));
   await until('all registers have a quorum', () =>
     all.map(({ agent }) => agent.status().guardians).every((each) => each.reachable >= each.quorum),

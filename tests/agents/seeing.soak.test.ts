@@ -5,7 +5,7 @@ import { dirname, join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { type Cleanup, createCleanup } from '../support/cleanup.ts';
 import { addressOf, callCni } from '../support/cni.ts';
-import { createHome, createNode, hedgerowIpam, networkOf } from '../support/testNode.ts';
+import { createHome, createNode, hedgerowIpam, networkConfig } from '../support/testNode.ts';
 import { until } from '../support/until.ts';
 
 let cleanup: Cleanup;
@@ -30,7 +30,7 @@ it('a node lists its pods by name, passes doctor, stops its agent after a leave,
   b.start();
   expect(await b.cli('status', '--wait', 'ready')).toMatchObject({ code: 0 });
 
-  const config = networkOf(b.place.runDir);
+  const config = networkConfig(b.place.runDir);
   const args = 'IgnoreUnknown=1;K8S_POD_NAMESPACE=default;K8S_POD_NAME=web-1';
   const call = { plugin: hedgerowIpam, containerId: '0123456789abcdef', config, args };
   const address = addressOf(await callCni({ ...call, verb: 'ADD' }));

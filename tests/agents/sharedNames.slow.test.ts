@@ -19,7 +19,14 @@ import { SharedNames } from '../../packages/node-agent/src/agent/runtime/sharedN
 import { addPool, forceForget } from '../support/authorityActions.ts';
 import { generationOf } from '../support/checkpointCluster.ts';
 import { createCleanup } from '../support/cleanup.ts';
-import { embedCluster, enter, found, quick, quickOptions, start } from '../support/embedded.ts';
+import {
+  embedCluster,
+  fastTuning,
+  foundAndStart,
+  joinAndStart,
+  quickOptions,
+  start,
+} from '../support/embedded.ts';
 import { applyFsGroup } from '../support/fsGroup.ts';
 import { createHome, createNode } from '../support/testNode.ts';
 import { until } from '../support/until.ts';
@@ -35,7 +42,7 @@ const votersOf = (agent: Agent) => agent.status().sharedNames?.voters ?? [];
 /** The options of a replica without a run directory. */
 function replica(name: string): AgentOptions {
   const { runDir: _, ...options } = quickOptions(home, name);
-  return { ...options, tuning: { ...quick, heartbeatMs: 1_000 } };
+  return { ...options, tuning: { ...fastTuning, heartbeatMs: 1_000 } };
 }
 
 function request(agent: Agent, name: string, more: Partial<DurableRequest> = {}) {
@@ -56,7 +63,7 @@ describe('replicas that serve no containers', () => {
   let birch: Agent;
   let cedar: Agent;
   let laptop: string[];
-  const join = (name: string) => enter(cleanup, replica(name), must(alder.createToken()));
+  const join = (name: string) => joinAndStart(cleanup, replica(name), must(alder.createToken()));
 
   function set(change: string): void {
     const authority = authorityOf('alder');
@@ -238,15 +245,19 @@ describe('replicas that serve no containers', () => {
 });
 
 test('the survivor of three replicas recovers by an import, and can then leave at once', async () => {
-  const oak = await found(
+  const oak = await foundAndStart(
     cleanup,
     replica('oak'),
     'vpn=10.69.0.0/24,durable=only',
     'six=fd69::/64,durable=only',
   );
   await oak.untilReady();
-  const ash = await enter(cleanup, replica('ash'), must(oak.createToken({ role: 'operator' })));
-  const yew = await enter(cleanup, replica('yew'), must(oak.createToken()));
+  const ash = await joinAndStart(
+    cleanup,
+    replica('ash'),
+    must(oak.createToken({ role: 'operator' })),
+  );
+  const yew = await joinAndStart(cleanup, replica('yew'), must(oak.createToken()));
   await until('all vote', () => votersOf(ash).length === 3);
   const phone = await add(ash, 'phone');
   const partial = must(await ash.exportDurable());
@@ -259,7 +270,7 @@ test('the survivor of three replicas recovers by an import, and can then leave a
   expect(await request(ash, 'new')).toMatchObject(refused('unverified'));
   must(await ash.importDurable(backup));
   expect(await add(ash, 'new')).not.toEqual(phone);
-  const ivy = await enter(cleanup, replica('ivy'), must(ash.createToken()));
+  const ivy = await joinAndStart(cleanup, replica('ivy'), must(ash.createToken()));
   await ivy.untilReady();
   must(ash.leave());
   await until('ash has left', () => ash.leaving().state === 'left');
@@ -268,10 +279,14 @@ test('the survivor of three replicas recovers by an import, and can then leave a
 });
 
 test('an heir that never received the name table refuses to allocate new names', async () => {
-  const box = await found(cleanup, replica('box'), 'vpn=10.71.0.0/24,durable=only');
+  const box = await foundAndStart(cleanup, replica('box'), 'vpn=10.71.0.0/24,durable=only');
   await add(box, 'phone');
   const dropping = vi.spyOn(NameLog.prototype, 'receive').mockReturnValue();
-  const gum = await enter(cleanup, replica('gum'), must(box.createToken({ role: 'operator' })));
+  const gum = await joinAndStart(
+    cleanup,
+    replica('gum'),
+    must(box.createToken({ role: 'operator' })),
+  );
   await until('gum has announced itself', () => box.members().some(({ name }) => name === 'gum'));
   await until('gum has started', () => !gum.status().waiting.some(({ code }) => code === 'start'));
   await box.stop();
@@ -281,7 +296,7 @@ test('an heir that never received the name table refuses to allocate new names',
 });
 
 test('a member that never synchronized is told why it cannot force-forget the founder', async () => {
-  const may = await found(cleanup, replica('may'), 'vpn=10.75.0.0/24,durable=only');
+  const may = await foundAndStart(cleanup, replica('may'), 'vpn=10.75.0.0/24,durable=only');
   await add(may, 'phone');
   const token = must(may.createToken({ role: 'operator' }));
   must(await joinCluster({ stateDir: replica('nut').stateDir, token }));
@@ -297,11 +312,11 @@ test('a member that never synchronized is told why it cannot force-forget the fo
 });
 
 test('a replica with a damaged database rejoins, and gets the names and a vote back', async () => {
-  const rowan = await found(cleanup, replica('rowan'), 'vpn=10.76.0.0/24,durable=only');
+  const rowan = await foundAndStart(cleanup, replica('rowan'), 'vpn=10.76.0.0/24,durable=only');
   await rowan.untilReady();
   const token = must(rowan.createToken());
-  await enter(cleanup, replica('sloe'), token);
-  const old = await enter(cleanup, replica('thorn'), token);
+  await joinAndStart(cleanup, replica('sloe'), token);
+  const old = await joinAndStart(cleanup, replica('thorn'), token);
   await until('all vote', () => votersOf(old).length === 3);
   const phone = await add(old, 'phone');
   await old.stop();
@@ -317,7 +332,7 @@ test('a replica with a damaged database rejoins, and gets the names and a vote b
 
 test('a replica may change machines until it serves containers', async () => {
   const on = (machine: string) => ({ ...quickOptions(home, 'bay'), machine: { machine } });
-  await (await found(cleanup, on('first'), 'vpn=10.72.0.0/24,durable=only')).stop();
+  await (await foundAndStart(cleanup, on('first'), 'vpn=10.72.0.0/24,durable=only')).stop();
   const moved = await start(cleanup, on('second'));
   await moved.untilReady();
   await addPool(moved, authorityOf('bay'), 'pods=10.73.0.0/20');
@@ -329,18 +344,23 @@ test('a replica may change machines until it serves containers', async () => {
 test('names reach a member that joins from a checkpoint, after the founder has left', async () => {
   const options = (name: string): AgentOptions => ({
     ...replica(name),
-    tuning: { ...quick, heartbeatMs: 500, checkpointEntries: 1, checkpointMs: 200 },
+    tuning: { ...fastTuning, heartbeatMs: 500, checkpointEntries: 1, checkpointMs: 200 },
   });
-  const fig = await found(cleanup, options('fig'), 'vpn=10.74.0.0/24,durable=only');
+  const fig = await foundAndStart(cleanup, options('fig'), 'vpn=10.74.0.0/24,durable=only');
   const phone = await add(fig, 'phone');
-  const lime = await enter(cleanup, options('lime'), must(fig.createToken({ role: 'operator' })));
-  for (const name of ['palm', 'teak']) await enter(cleanup, options(name), must(fig.createToken()));
+  const lime = await joinAndStart(
+    cleanup,
+    options('lime'),
+    must(fig.createToken({ role: 'operator' })),
+  );
+  for (const name of ['palm', 'teak'])
+    await joinAndStart(cleanup, options(name), must(fig.createToken()));
   await until('all vote', () => votersOf(lime).length === 4);
   must(fig.leave());
   await until('fig has left', () => fig.leaving().state === 'left');
   await fig.stop();
   await until('there is a checkpoint', () => generationOf(lime) > 0);
-  const pine = await enter(cleanup, options('pine'), must(lime.createToken()));
+  const pine = await joinAndStart(cleanup, options('pine'), must(lime.createToken()));
   await pine.untilReady();
   expect(await lookUp(pine, 'phone')).toEqual(phone);
   expect(await add(pine, 'new')).not.toEqual(phone);
@@ -351,7 +371,7 @@ describe('a node that also serves containers', () => {
   let fir: Agent;
 
   beforeAll(async () => {
-    fir = await found(cleanup, options, 'pods=10.66.0.0/20');
+    fir = await foundAndStart(cleanup, options, 'pods=10.66.0.0/20');
     await fir.untilReady();
     await addPool(fir, authorityOf('fir'), 'vpn=10.67.0.0/30,durable=only');
   });
@@ -418,9 +438,9 @@ test('a stopped agent does not continue its leave, which would write to the clos
   const leave = vi.spyOn(SharedNames.prototype, 'leave');
   cleanup.add('the spy', () => leave.mockRestore());
   const ownHome = createHome(cleanup);
-  const teak = await found(cleanup, quickOptions(ownHome, 'teak'), 'pods=10.79.0.0/20');
+  const teak = await foundAndStart(cleanup, quickOptions(ownHome, 'teak'), 'pods=10.79.0.0/20');
   await teak.untilReady();
-  const plum = await enter(cleanup, quickOptions(ownHome, 'plum'), must(teak.createToken()));
+  const plum = await joinAndStart(cleanup, quickOptions(ownHome, 'plum'), must(teak.createToken()));
   await plum.untilReady();
   must(plum.leave());
   await plum.stop();

@@ -1,7 +1,7 @@
 // A guardian with a slow disk serves its peers as fast as that disk allows, and says that it is slow.
 
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { logOf } from '../support/agentProcess.ts';
+import { logTail } from '../support/agentProcess.ts';
 import { createCleanup } from '../support/cleanup.ts';
 import { freePort } from '../support/freePort.ts';
 import { requires } from '../support/requires.ts';
@@ -48,7 +48,7 @@ describe.skipIf(requires({ binaries: ['cc'] }))('a guardian with a slow disk', (
     expect(findings.filter(({ code }: { code?: string }) => code === 'slow')).toMatchObject([
       { check: 'agent', level: 'warning', cause: 'disk' },
     ]);
-    await until('it logs the warning', () => logOf(slow.place).includes(said));
+    await until('it logs the warning', () => logTail(slow.place).includes(said));
     const metrics = await (await fetch(`http://${http}/metrics`)).text();
     expect(countAbove(metrics, 'disk_sync_duration', 1)).toBeGreaterThanOrEqual(3);
     expect(countAbove(metrics, 'event_loop_delay', 0.5)).toBeGreaterThan(0);

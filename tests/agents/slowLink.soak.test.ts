@@ -4,7 +4,7 @@ import { must } from '@hedgerow/core';
 import type { Agent, AgentOptions } from '@hedgerow/node-agent';
 import { afterEach, expect, it } from 'vitest';
 import { createCleanup } from '../support/cleanup.ts';
-import { enter, found, quickOptions } from '../support/embedded.ts';
+import { foundAndStart, joinAndStart, quickOptions } from '../support/embedded.ts';
 import { freePort } from '../support/freePort.ts';
 import { createHome } from '../support/testNode.ts';
 import { until } from '../support/until.ts';
@@ -41,10 +41,10 @@ it('nodes join, get guardians and exchange space at a round trip of 2 s', async 
   const home = createHome(cleanup);
   const first = await behindRelay(home, 'a');
   const specs = ['default=10.80.0.0/22,block=28', 'small=10.81.0.0/29,block=32'];
-  const founder = await found(cleanup, first, ...specs);
+  const founder = await foundAndStart(cleanup, first, ...specs);
   const token = must(founder.createToken({}));
   const [second, third] = (await Promise.all(
-    ['b', 'c'].map(async (name) => enter(cleanup, await behindRelay(home, name), token)),
+    ['b', 'c'].map(async (name) => joinAndStart(cleanup, await behindRelay(home, name), token)),
   )) as [Agent, Agent];
   await until(
     'all are ready, and reach three guardians',

@@ -2,7 +2,7 @@
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { type Cleanup, createCleanup } from '../support/cleanup.ts';
 import { addressOf } from '../support/cni.ts';
-import { cniStatus, startSlice, untilCalm, useUpSlice } from '../support/lanSlice.ts';
+import { cniStatus, exhaustSlice, startSlice, untilHealthy } from '../support/lanSlice.ts';
 import type { TestNode } from '../support/testNode.ts';
 import { until } from '../support/until.ts';
 
@@ -13,15 +13,15 @@ beforeEach(() => {
 afterEach(() => cleanup.run());
 
 it('three agents use up a range, refuse one more container, and move released addresses between nodes', async () => {
-  expect(await useUpSlice(await startSlice(cleanup, 3, 11), 11)).toHaveLength(16);
+  expect(await exhaustSlice(await startSlice(cleanup, 3, 11), 11)).toHaveLength(16);
 });
 
 it('one address serves two nodes in turn, after its cooldown, and both are ready', async () => {
   const [a, b] = (await startSlice(cleanup, 2, 1)) as [TestNode, TestNode];
-  await untilCalm(b);
+  await untilHealthy(b);
   expect((await cniStatus(b)).ok).toBe(true);
   expect(addressOf(await b.cni('ADD', 'job'))).toBe('192.0.2.200');
-  await untilCalm(a);
+  await untilHealthy(a);
   expect((await cniStatus(a)).ok).toBe(true);
 
   const setCooldown = (rest: string) => a.json('pool', 'set', 'default', `rest=${rest}`);

@@ -7,7 +7,7 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { decodeToken, encodeToken } from '../../packages/node-agent/src/identity/token/index.ts';
 import { prepareKey } from '../../packages/node-agent/src/store/index.ts';
 import { type Cleanup, createCleanup } from '../support/cleanup.ts';
-import { enter, found, quickOptions } from '../support/embedded.ts';
+import { foundAndStart, joinAndStart, quickOptions } from '../support/embedded.ts';
 import { createHome } from '../support/testNode.ts';
 import { until } from '../support/until.ts';
 
@@ -17,7 +17,7 @@ let first: Agent;
 beforeEach(async () => {
   cleanup = createCleanup();
   home = createHome(cleanup);
-  first = await found(cleanup, quickOptions(home, 'a'), 'default=10.9.0.0/22,block=28');
+  first = await foundAndStart(cleanup, quickOptions(home, 'a'), 'default=10.9.0.0/22,block=28');
 });
 afterEach(() => cleanup.run());
 
@@ -32,7 +32,7 @@ async function tried(name: string, token: string): Promise<string> {
 /** Starts a member that the founder has admitted. */
 async function member(name: string, over: Partial<AgentOptions> = {}): Promise<Agent> {
   const token = must(first.createToken());
-  return enter(cleanup, { ...quickOptions(home, name), ...over }, token);
+  return joinAndStart(cleanup, { ...quickOptions(home, name), ...over }, token);
 }
 
 function tokenIs(state: string, ...joined: readonly string[]): void {
@@ -102,11 +102,11 @@ describe('a member', () => {
 
   it('that is a sponsor admits plain members, but no sponsors', async () => {
     const token = must(first.createToken({ role: 'sponsor' }));
-    const second = await enter(cleanup, quickOptions(home, 'b'), token);
+    const second = await joinAndStart(cleanup, quickOptions(home, 'b'), token);
     expect(second.createToken({ role: 'sponsor' })).toMatchObject({
       error: { code: 'not-allowed' },
     });
-    const third = await enter(cleanup, quickOptions(home, 'c'), must(second.createToken()));
+    const third = await joinAndStart(cleanup, quickOptions(home, 'c'), must(second.createToken()));
     await until('a knows c', () => first.members().length === 3);
     expect(first.members()).toEqual(
       expect.arrayContaining([

@@ -12,7 +12,7 @@ import {
 } from '../../packages/node-agent/src/cli/commands/up/nextHost.ts';
 import { decodeToken } from '../../packages/node-agent/src/identity/token/index.ts';
 import { type Cleanup, createCleanup } from '../support/cleanup.ts';
-import { found, quickOptions } from '../support/embedded.ts';
+import { foundAndStart, quickOptions } from '../support/embedded.ts';
 import { createHome } from '../support/testNode.ts';
 
 let cleanup: Cleanup;
@@ -21,7 +21,7 @@ let first: Agent;
 beforeEach(async () => {
   cleanup = createCleanup();
   home = createHome(cleanup);
-  first = await found(cleanup, quickOptions(home, 'a'), 'default=10.9.0.0/22,block=28');
+  first = await foundAndStart(cleanup, quickOptions(home, 'a'), 'default=10.9.0.0/22,block=28');
   const api = must(await startApi(join(home, 'a/run'), first));
   cleanup.add('the API', () => api.close());
 });

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import type { AgentProcess } from '../support/agentProcess.ts';
-import { liveMapOf, startBrowser } from '../support/browser.ts';
+import { liveMapUrl, startBrowser } from '../support/browser.ts';
 import { createCleanup } from '../support/cleanup.ts';
 import { addressOf } from '../support/cni.ts';
 import { formCluster } from '../support/processCluster.ts';
@@ -78,7 +78,7 @@ describe.skipIf(requires({ binaries: ['chromium'] }))("the live map's host view"
     });
     page.setDefaultTimeout(240_000);
     page.on('pageerror', (error) => errors.push(error.message));
-    await page.goto(await liveMapOf(alder));
+    await page.goto(await liveMapUrl(alder));
   });
   afterEach(() => expect(errors).toEqual([]));
   afterAll(() => cleanup.run());

@@ -10,13 +10,16 @@ const hosts = Array.from({ length: 150 }, (_, at) => ({
   member: `K${at}`,
   name: `host-${at}`,
 }));
-const off = 7;
-const missed: Readonly<Record<number, readonly string[]>> = { 90: ['K120'], 120: ['K90'] };
+const offHostIndex = 7;
+const unreachablePeers: Readonly<Record<number, readonly string[]>> = {
+  90: ['K120'],
+  120: ['K90'],
+};
 const hostsPerPage = 16;
 
 function healthOf(at: number): MemberRow['health'] {
   if (at === 0) return 'here';
-  if (at === off) return 'silent';
+  if (at === offHostIndex) return 'silent';
   return at < 12 ? 'heard' : 'apart';
 }
 
@@ -49,7 +52,7 @@ const start: Snapshot = {
 function pageFrom(first: number): AddressPage {
   const end = first + hostsPerPage;
   const pageHosts = hosts.slice(first, end);
-  const running = pageHosts.filter(({ at }) => at !== off);
+  const running = pageHosts.filter(({ at }) => at !== offHostIndex);
   return {
     addresses: running.flatMap(({ at, ...node }) =>
       Array.from({ length: 20 }, (_, count) => ({
@@ -63,9 +66,12 @@ function pageFrom(first: number): AddressPage {
         node,
       })),
     ),
-    reachability: running.map(({ at, member }) => ({ member, unreachable: missed[at] ?? [] })),
+    reachability: running.map(({ at, member }) => ({
+      member,
+      unreachable: unreachablePeers[at] ?? [],
+    })),
     missing: pageHosts
-      .filter(({ at }) => at === off)
+      .filter(({ at }) => at === offHostIndex)
       .map(({ member, name }) => ({ member, name, reason: 'unreachable' })),
     ...(end < hosts.length && { next: `${end}` }),
   };
@@ -73,12 +79,17 @@ function pageFrom(first: number): AddressPage {
 
 /** Replaces the agent's replies from the next load of the page on. */
 export async function serveLargeCluster(page: Page): Promise<void> {
-  const past = JSON.stringify({ start, startMs: Date.now(), nowMs: Date.now(), changes: [] });
+  const historyJson = JSON.stringify({
+    start,
+    startMs: Date.now(),
+    nowMs: Date.now(),
+    changes: [],
+  });
   // A routed response ends at once, and the page would take that for the end of its agent.
   await page.addInitScript(`globalThis.EventSource = class extends EventTarget {
     constructor() {
       super();
-      setTimeout(() => this.dispatchEvent(new MessageEvent('past', { data: ${JSON.stringify(past)} })));
+      setTimeout(() => this.dispatchEvent(new MessageEvent('past', { data: ${JSON.stringify(historyJson)} })));
     }
   }`);
   await page.route('**/v1/cluster/addresses?*', (route) => {

@@ -8,7 +8,7 @@ import { type Agent, type JoinOptions, joinCluster } from '@hedgerow/node-agent'
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { AgentProcess } from '../support/agentProcess.ts';
-import { liveMapOf, startBrowser } from '../support/browser.ts';
+import { liveMapUrl, startBrowser } from '../support/browser.ts';
 import { createCleanup } from '../support/cleanup.ts';
 import { quickOptions, start } from '../support/embedded.ts';
 import { requires } from '../support/requires.ts';
@@ -74,7 +74,7 @@ describe.skipIf(requires({ binaries: ['chromium'] }))(
       const options = ['--low-free', '4', '--leak-collection', 'off'];
       agent = alder.start('--ui', '127.0.0.1:0', ...options);
       await agent.untilReady();
-      const url = await liveMapOf(alder);
+      const url = await liveMapUrl(alder);
       browser = await startBrowser(cleanup);
       page = await browser.newPage({
         viewport: { width: 1280, height: 800 },

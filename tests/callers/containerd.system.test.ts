@@ -2,9 +2,9 @@
 
 import { expect, it } from 'vitest';
 import { createCtr } from './containerd.ts';
-import { describeCaller, expectNothingHeld, unique } from './contract.ts';
+import { describeCaller, expectNoAllocations, uniqueName } from './contract.ts';
 import { type Cri, createCri } from './cri.ts';
-import { heldBy, pluginDir } from './setting.ts';
+import { listAllocations, pluginDir } from './setting.ts';
 
 const binaries = ['containerd', 'ctr', 'crun'];
 
@@ -24,15 +24,15 @@ describeCaller(
     it('cannot stop a pod without the plugin, and frees its addresses once it is back', async () => {
       const { setting } = stage();
       const { host } = setting;
-      const name = unique('upgraded');
+      const name = uniqueName('upgraded');
       const [here, away] = [`${pluginDir}/hedgerow-ipam`, `${host.scratch}/hedgerow-ipam`];
       await cri.start(name);
       await host.must('mv', [here, away]);
       await expect(cri.stop(name)).rejects.toThrow('hedgerow-ipam');
-      expect(await heldBy(setting)).toHaveLength(2);
+      expect(await listAllocations(setting)).toHaveLength(2);
       await host.must('mv', [away, here]);
       await cri.remove(name);
-      await expectNothingHeld(setting);
+      await expectNoAllocations(setting);
     });
   },
 );

@@ -6,7 +6,7 @@ import type { Cleanup } from '../support/cleanup.ts';
 import { until } from '../support/until.ts';
 import type { Caller } from './contract.ts';
 import { pageFile } from './page.ts';
-import type { Setting } from './setting.ts';
+import type { CallerSetup } from './setting.ts';
 
 /** What containers consist of, in containerd's store; the one that keeps a pod's namespaces is the same. */
 export const image = 'localhost/busybox:test';
@@ -19,7 +19,7 @@ const RUNTIME_TEXT = '#!/bin/sh\nexec crun --cgroup-manager=disabled "$@"\n';
 const cri = 'plugins."io.containerd.grpc.v1.cri"';
 
 /** Lets containerd run where there are no cgroups, no registry and no file system of its own. */
-function surroundings(runtime: string): string {
+function sandboxConfig(runtime: string): string {
   return `
 [${cri}]
 sandbox_image = "${image}"
@@ -28,11 +28,11 @@ disable_apparmor = true
 restrict_oom_score_adj = true
 [${cri}.containerd]
 snapshotter = "native"
-${handler('runc', runtime)}`;
+${runtimeHandlerConfig('runc', runtime)}`;
 }
 
 /** `networks`: the directory with the network of pods that ask for this handler. Default: that of all others. */
-function handler(name: string, runtime: string, networks = ''): string {
+function runtimeHandlerConfig(name: string, runtime: string, networks = ''): string {
   return `
 [${cri}.containerd.runtimes.${name}]
 runtime_type = "io.containerd.runc.v2"
@@ -44,15 +44,17 @@ BinaryName = "${runtime}"
 
 /** Starts containerd with this network, and directories of others by handler; resolves once it answers. */
 export async function startContainerd(
-  { host }: Setting,
+  { host }: CallerSetup,
   cleanup: Cleanup,
   network: string,
   handlers: Readonly<Record<string, string>> = {},
 ): Promise<{ readonly runtime: string }> {
   const runtime = `${host.scratch}/crun`;
   await host.write(runtime, RUNTIME_TEXT, '755');
-  const more = Object.entries(handlers).map(([name, networks]) => handler(name, runtime, networks));
-  await host.write(CONFIG, [pageFile(CONFIG), surroundings(runtime), ...more].join(''));
+  const handlerConfigs = Object.entries(handlers).map(([name, networks]) =>
+    runtimeHandlerConfig(name, runtime, networks),
+  );
+  await host.write(CONFIG, [pageFile(CONFIG), sandboxConfig(runtime), ...handlerConfigs].join(''));
   await host.write(network, pageFile(network));
   const log = `${host.scratch}/containerd.log`;
   const script = 'exec containerd >"$0" 2>&1';
@@ -73,26 +75,26 @@ export async function startContainerd(
 
 /** `ctr run --cni` in the foreground: it calls DEL, with an empty CNI_NETNS, when the container has ended. */
 export async function createCtr(
-  setting: Setting,
+  setting: CallerSetup,
   cleanup: Cleanup,
   network: string,
 ): Promise<Caller> {
   const { host, rootfs } = setting;
   const { runtime } = await startContainerd(setting, cleanup, network);
   const runs = new Map<string, Promise<{ readonly stderr: string }>>();
-  const exec = execIn(setting, 'default');
+  const exec = createExec(setting, 'default');
   return {
     async start(name) {
-      const how = ['--rm', '--cni', '--null-io', '--runc-binary', runtime, '--rootfs', rootfs];
-      const run = ['run', ...how, name, '/bin/sleep', '100000'];
-      const ran = host.run('ctr', run, { timeoutMs: longerThanTestsMs });
-      runs.set(name, ran);
+      const runFlags = ['--rm', '--cni', '--null-io', '--runc-binary', runtime, '--rootfs', rootfs];
+      const run = ['run', ...runFlags, name, '/bin/sleep', '100000'];
+      const result = host.run('ctr', run, { timeoutMs: foregroundTimeoutMs });
+      runs.set(name, result);
       let errorOutput: string | undefined;
-      const ended = ({ stderr }: { readonly stderr: string }): void => {
+      const onExit = ({ stderr }: { readonly stderr: string }): void => {
         errorOutput = stderr;
       };
       // It is ended with the host.
-      ran.then(ended, () => undefined);
+      result.then(onExit, () => undefined);
       // Before its network is there it is CREATED, and takes commands already.
       const isRunning = new RegExp(`^${name} .*RUNNING`, 'm');
       const list = () => host.must('ctr', ['task', 'ls']);
@@ -112,15 +114,15 @@ export async function createCtr(
 }
 
 /** It stays in the foreground as long as its container lives. */
-const longerThanTestsMs = 600_000;
+const foregroundTimeoutMs = 600_000;
 
-let execs = 0;
+let execCount = 0;
 
 /** Runs busybox commands in tasks of one of containerd's namespaces. */
-export function execIn({ host }: Setting, namespace: string): Caller['exec'] {
+export function createExec({ host }: CallerSetup, namespace: string): Caller['exec'] {
   return (task, command) => {
-    execs += 1;
-    const what = ['--exec-id', `exec-${execs}`, task, '/bin/busybox', ...command];
-    return host.run('ctr', ['--namespace', namespace, 'task', 'exec', ...what]);
+    execCount += 1;
+    const execArgs = ['--exec-id', `exec-${execCount}`, task, '/bin/busybox', ...command];
+    return host.run('ctr', ['--namespace', namespace, 'task', 'exec', ...execArgs]);
   };
 }

@@ -2,10 +2,10 @@
 
 import type { Cleanup } from '../support/cleanup.ts';
 import { until } from '../support/until.ts';
-import { execIn, image, startContainerd } from './containerd.ts';
+import { createExec, image, startContainerd } from './containerd.ts';
 import type { Caller } from './contract.ts';
 import { type CriClient, createCriClient, type Field, firstString } from './criClient.ts';
-import type { Setting } from './setting.ts';
+import type { CallerSetup } from './setting.ts';
 
 /** A caller whose pods can be stopped without being removed. */
 export interface Cri extends Caller {
@@ -16,7 +16,7 @@ export interface Cri extends Caller {
 
 /** Starts containerd with this network, and directories of others by handler. */
 export async function createCri(
-  setting: Setting,
+  setting: CallerSetup,
   cleanup: Cleanup,
   network: string,
   handlers: Readonly<Record<string, string>> = {},
@@ -25,12 +25,12 @@ export async function createCri(
   const { host, rootfs } = setting;
   const client = createCriClient(host.outside('/run/containerd/containerd.sock'));
   cleanup.add('CRI client', () => client.close());
-  const work = `${host.scratch}/image`;
-  await host.must('sh', ['-c', IMPORT, 'import', rootfs, work, image]);
+  const workDir = `${host.scratch}/image`;
+  await host.must('sh', ['-c', IMPORT_SCRIPT, 'import', rootfs, workDir, image]);
   await until('the image is known', () => hasImage(client));
   const ids = new Map<string, string>();
   const idOf = (name: string): string => ids.get(name) ?? '';
-  const exec = execIn(setting, 'k8s.io');
+  const exec = createExec(setting, 'k8s.io');
   const stop = async (name: string): Promise<void> => {
     await client.call('RuntimeService/StopPodSandbox', [1, idOf(name)]);
   };
@@ -74,7 +74,7 @@ async function hasImage(client: CriClient): Promise<boolean> {
 }
 
 /** An archive as `docker save` writes it: a layer, what it is and what it is called. */
-const IMPORT = `
+const IMPORT_SCRIPT = `
 set -e
 mkdir "$2"
 tar -C "$1" -cf "$2/layer.tar" .

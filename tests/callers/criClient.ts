@@ -43,18 +43,18 @@ function call(session: ClientHttp2Session, path: string, message: Buffer): Promi
     });
     const chunks: Buffer[] = [];
     let status: unknown;
-    let why: unknown;
-    const note = (headers: Readonly<Record<string, unknown>>): void => {
+    let statusMessage: unknown;
+    const readStatus = (headers: Readonly<Record<string, unknown>>): void => {
       status = headers['grpc-status'] ?? status;
-      why = headers['grpc-message'] ?? why;
+      statusMessage = headers['grpc-message'] ?? statusMessage;
     };
-    stream.on('response', note).on('trailers', note);
+    stream.on('response', readStatus).on('trailers', readStatus);
     stream.on('data', (chunk: Buffer) => chunks.push(chunk));
     stream.on('error', reject);
     stream.on('close', () => {
       // A frame begins with one byte of flags and four of length.
       if (status === '0') resolve(Buffer.concat(chunks).subarray(5));
-      else reject(new Error(`${path}: gRPC status ${status}: ${why}`));
+      else reject(new Error(`${path}: gRPC status ${status}: ${statusMessage}`));
     });
     const prefix = Buffer.alloc(5);
     prefix.writeUInt32BE(message.length, 1);

@@ -8,7 +8,7 @@ const packages = [
 ];
 
 /** The prerequisites of these tests, which run only on request. */
-export const debian13 = {
+export const debian13Needs = {
   asked: 'DEBIAN_13',
   root: true,
   binaries: ['apt-get', 'dpkg-deb'],

@@ -22,8 +22,8 @@ export function openPage(name: string): Page {
     text.matchAll(/^```sh\n((?:(?!```).*\n)*)```$(?!\s*\*Not run by the tests)/gm),
     ([, script = '']) => script,
   );
-  const typed = new Set<string>();
-  const below = (start: string): string => {
+  const usedScripts = new Set<string>();
+  const blockBelow = (start: string): string => {
     const at = text.indexOf(start);
     const block = /^```\w*\n([\s\S]*?)^```$/m.exec(text.slice(at + start.lastIndexOf('```')))?.[1];
     if (at < 0 || block === undefined)
@@ -33,18 +33,18 @@ export function openPage(name: string): Page {
   return {
     text,
     after(end) {
-      const script = below(`${end}\n\n\`\`\`sh\n`);
-      typed.add(script);
+      const script = blockBelow(`${end}\n\n\`\`\`sh\n`);
+      usedScripts.add(script);
       return script;
     },
-    file: (path) => below(`\n\`${path}\`:\n\n\`\`\``),
-    output: (end) => below(`${end}\n\n\`\`\`text\n`),
-    untyped: () => scripts.filter((script) => !typed.has(script)),
+    file: (path) => blockBelow(`\n\`${path}\`:\n\n\`\`\``),
+    output: (end) => blockBelow(`${end}\n\n\`\`\`text\n`),
+    untyped: () => scripts.filter((script) => !usedScripts.has(script)),
   };
 }
 
 /** Pools that `hedgerow init` makes on a page. */
-export function poolsOn({ text }: Pick<Page, 'text'>): readonly string[] {
+export function poolSpecsOnPage({ text }: Pick<Page, 'text'>): readonly string[] {
   const command = /^hedgerow init .*$/m.exec(text)?.[0] ?? '';
   return Array.from(command.matchAll(/--pool (\S+)/g), ([, pool = '']) => pool);
 }

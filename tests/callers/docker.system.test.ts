@@ -6,15 +6,22 @@ import { createCleanup } from '../support/cleanup.ts';
 import { logLines } from '../support/logLines.ts';
 import { requires } from '../support/requires.ts';
 import { sample } from '../support/sample.ts';
-import { letPass } from '../support/timePasses.ts';
+import { simulateHours } from '../support/timePasses.ts';
 import { until } from '../support/until.ts';
-import { claim, heldOn, inDocker, start, untilLeakScan, untilReached } from './dockerContainers.ts';
-import { bringBack, createDockerHosts, type DockerHost, page } from './dockerHost.ts';
-import { formSwarm, startControl, startService } from './dockerSwarm.ts';
-import { needed } from './setting.ts';
+import {
+  allocatedOn,
+  claim,
+  dockerAddresses,
+  start,
+  untilLeakScan,
+  untilReached,
+} from './dockerContainers.ts';
+import { createDockerHosts, type DockerHost, page, restoreBridgeSettings } from './dockerHost.ts';
+import { formSwarm, startBaselineService, startService } from './dockerSwarm.ts';
+import { commonBinaries } from './setting.ts';
 
 const binaries = [
-  ...needed,
+  ...commonBinaries,
   ...['dockerd', 'crun', 'iptables', 'sysctl', 'tar', 'systemd-socket-activate', 'apt-get'],
 ];
 type Hosts = readonly [DockerHost, DockerHost, DockerHost, DockerHost, DockerHost];
@@ -67,13 +74,13 @@ describe.skipIf(whyNot).each(suites)('Docker of %s', (suite) => {
     expect(await first.node.cli(...words)).toMatchObject({ code: 0 });
     const fixed = page.after('on the second, and so on:');
     await startFixed(first, fixed);
-    expect(await heldOn(first)).toContain('10.244.201.9');
+    expect(await allocatedOn(first)).toContain('10.244.201.9');
     const wish = ['--network', 'pods', '--ip', '10.244.201.9', 'busybox', 'sleep', '0'];
     expect((await first.docker('run', ...wish)).stderr).toMatch(/is in use by docker\//);
     expect((await second.docker('run', ...wish)).stderr).toMatch(/belongs to host d1/);
-    expect(await heldOn(second)).toEqual([]);
+    expect(await allocatedOn(second)).toEqual([]);
     await startFixed(second, fixed.replace('.201.', '.202.'));
-    expect(await heldOn(second)).toEqual(['10.244.202.9']);
+    expect(await allocatedOn(second)).toEqual(['10.244.202.9']);
     await second.type('docker rm -f db');
   });
 
@@ -104,15 +111,15 @@ describe.skipIf(whyNot).each(suites)('Docker of %s', (suite) => {
       'it has all names',
       () => previous.filterKnown('default', names).length === names.length,
     );
-    const [known = ''] = await inDocker(host, 'pods', 'backend');
+    const [known = ''] = await dockerAddresses(host, 'pods', 'backend');
     await untilReached(host, 'proxy', known);
     await host.type('docker stop -t 0 backend\ndocker run --rm --network pods busybox sleep 2');
     await host.type('docker start backend');
-    expect(await inDocker(host, 'pods', 'backend')).toEqual([known]);
+    expect(await dockerAddresses(host, 'pods', 'backend')).toEqual([known]);
     await untilReached(host, 'proxy', known);
 
     // Of containers that start at once, each gets its own address or a new one.
-    const addresses = () => Promise.all(names.map((name) => inDocker(host, 'pods', name)));
+    const addresses = () => Promise.all(names.map((name) => dockerAddresses(host, 'pods', name)));
     const before = (await addresses()).flat();
     await Promise.all(names.map((name) => host.ask('POST', `/containers/${name}/restart?t=0`)));
     for (const [index, address] of (await addresses()).flat().entries())
@@ -133,7 +140,7 @@ describe.skipIf(whyNot).each(suites)('Docker of %s', (suite) => {
     const [first, , , , host] = hosts;
     await host.type(`docker network rm pods\n${bridge.replace(/-o \S+trusted_host\S+/, '')}`);
     await start(host, 'hidden');
-    const [address = ''] = await inDocker(host);
+    const [address = ''] = await dockerAddresses(host);
     await untilReached(host, 'hidden', '10.244.0.1');
     const ping = ['busybox', 'ping', '-c', '1', '-W', '1', address];
     expect((await first.docker('exec', 'web', ...ping)).code).toBe(1);
@@ -148,9 +155,9 @@ describe.skipIf(whyNot).each(suites)('Docker of %s', (suite) => {
     const [host] = hosts;
     await host.host.write('/root/page/compose.yaml', page.file('compose.yaml'));
     await host.type(`cd /root/page\n${page.after('In its folder:')}`);
-    expect(await inDocker(host)).toContain('10.244.201.10');
+    expect(await dockerAddresses(host)).toContain('10.244.201.10');
     await host.type('cd /root/page && docker compose down');
-    expect(await heldOn(host)).toEqual(await inDocker(host));
+    expect(await allocatedOn(host)).toEqual(await dockerAddresses(host));
   });
 
   it('keeps a sticky address and ends reservations when a network is created again', async () => {
@@ -161,11 +168,11 @@ describe.skipIf(whyNot).each(suites)('Docker of %s', (suite) => {
       `docker run -d --network again --name ${name} ${option} busybox sleep 100000`;
     const chosen = run('chosen', '--mac-address 0a:00:00:00:00:01');
     await host.type(`${create} --aux-address printer=192.0.2.20 again\n${chosen}`);
-    const [before = ''] = await inDocker(host, 'again');
+    const [before = ''] = await dockerAddresses(host, 'again');
     expect(before).toMatch(/^192\.0\.2\.(2[4-9]|3[01])$/);
     await host.type(`docker rm -f chosen\ndocker network rm again\n${create} again`);
     await host.type(`${run('outside', '--ip 192.0.2.20')}\n${chosen}`);
-    expect(await inDocker(host, 'again')).toEqual(['192.0.2.20', before]);
+    expect(await dockerAddresses(host, 'again')).toEqual(['192.0.2.20', before]);
     await host.type('docker rm -f chosen outside\ndocker network rm again');
     await host.node.json('pool', 'set', 'lan', 'sticky=0s');
   });
@@ -188,7 +195,7 @@ describe.skipIf(whyNot).each(suites)('Docker of %s', (suite) => {
       await host.type(lan);
       await start(host, 'on-lan', { network: 'lan' });
     }
-    const [four = '', six = ''] = await inDocker(second, 'lan');
+    const [four = '', six = ''] = await dockerAddresses(second, 'lan');
     expect([four, six]).toEqual([
       expect.stringMatching(/^192\.0\.2\./),
       expect.stringMatching(/^fd00:2:/),
@@ -206,10 +213,10 @@ describe.skipIf(whyNot).each(suites)('Docker of %s', (suite) => {
     it('36 containers on three hosts get an address each, one host without its agent for an hour', async () => {
       const three = hosts.slice(0, 3);
       await hosts[1].agent.kill();
-      letPass(1, hosts[1].node.place.runDir);
+      simulateHours(1, hosts[1].node.place.runDir);
       const names = Array.from({ length: each }, (_, at) => `many-${at}`);
       await Promise.all(three.flatMap((host) => names.map((name) => start(host, name))));
-      const found = await Promise.all(three.map((host) => inDocker(host)));
+      const found = await Promise.all(three.map((host) => dockerAddresses(host)));
       const all = found.flat();
       expect(all).toHaveLength(3 * each + 2);
       expect(new Set(all).size).toBe(all.length);
@@ -222,19 +229,19 @@ describe.skipIf(whyNot).each(suites)('Docker of %s', (suite) => {
       const [manager, , worker] = hosts;
       const nodes = [manager, worker] as const;
       await formSwarm(nodes);
-      await Promise.all([startService(nodes), startControl(nodes)]);
+      await Promise.all([startService(nodes), startBaselineService(nodes)]);
       await untilLeakScan(worker);
-      const found = await Promise.all(nodes.map((node) => inDocker(node, 'lan')));
+      const found = await Promise.all(nodes.map((node) => dockerAddresses(node, 'lan')));
       expect(new Set(found.flat()).size).toBe(30);
-      expect(await Promise.all(nodes.map((node) => heldOn(node, 'lan')))).toEqual(found);
+      expect(await Promise.all(nodes.map((node) => allocatedOn(node, 'lan')))).toEqual(found);
       const { stdout } = await manager.docker('ps', '-q', '--filter', 'name=web.');
       await untilReached(manager, stdout.split('\n')[0] ?? '', found[1]?.[0]);
-      const own = (await Promise.all(nodes.map((node) => inDocker(node, 'own')))).flat();
+      const own = (await Promise.all(nodes.map((node) => dockerAddresses(node, 'own')))).flat();
       expect(own).toHaveLength(4);
       expect(new Set(own).size).toBeLessThan(4);
       await manager.type('docker service rm web own');
       for (const node of nodes)
-        await until('nothing is left', async () => (await heldOn(node, 'lan')).length === 0);
+        await until('nothing is left', async () => (await allocatedOn(node, 'lan')).length === 0);
     });
 
     it('an address is not leaked if dockerd is killed and restarted while the driver is down', async () => {
@@ -242,32 +249,32 @@ describe.skipIf(whyNot).each(suites)('Docker of %s', (suite) => {
       await start(host, 'before');
       await Promise.all([host.driver.kill(), host.dockerd.kill()]);
       await host.startDockerd();
-      expect(await heldOn(host)).toHaveLength(1);
+      expect(await allocatedOn(host)).toHaveLength(1);
       host.startDriver('--look-every', '1s');
-      await until('its address is free', async () => (await heldOn(host)).length === 0);
+      await until('its address is free', async () => (await allocatedOn(host)).length === 0);
       await start(host, 'after');
-      expect(await heldOn(host)).toEqual(await inDocker(host));
+      expect(await allocatedOn(host)).toEqual(await dockerAddresses(host));
     });
 
     it('with live-restore, a container keeps its address while dockerd, the agent and the driver are down', async () => {
       const [, , , , host] = hosts;
       const ended = ['ends-1', 'ends-2'];
       await Promise.all(['lives', ...ended].map((name) => start(host, name)));
-      const [address = ''] = await inDocker(host, 'pods', 'lives');
+      const [address = ''] = await dockerAddresses(host, 'pods', 'lives');
       await Promise.all([host.driver.kill(), host.dockerd.kill()]);
       await host.startDockerd('--live-restore');
       const remove = (name: string) => host.ask('DELETE', `/containers/${name}?force=1`);
       await Promise.all(ended.map(remove));
-      expect(await heldOn(host)).toHaveLength(3);
+      expect(await allocatedOn(host)).toHaveLength(3);
       await host.agent.kill();
-      letPass(1, host.node.place.runDir);
+      simulateHours(1, host.node.place.runDir);
       host.startDriver('--look-every', '1s');
       await host.startAgent();
       await untilLeakScan(host);
-      expect(await heldOn(host)).toEqual([address]);
+      expect(await allocatedOn(host)).toEqual([address]);
       await start(host, 'new');
-      expect(await heldOn(host)).toEqual(await inDocker(host));
-      await untilReached(host, 'lives', (await inDocker(host, 'pods', 'new'))[0]);
+      expect(await allocatedOn(host)).toEqual(await dockerAddresses(host));
+      await untilReached(host, 'lives', (await dockerAddresses(host, 'pods', 'new'))[0]);
     });
   });
 
@@ -279,9 +286,9 @@ describe.skipIf(whyNot).each(suites)('Docker of %s', (suite) => {
     const starts = ['late-1', 'late-2'].map((name) => start(host, name));
     host.startDriver();
     await Promise.all(starts);
-    const all = await inDocker(host);
+    const all = await dockerAddresses(host);
     expect(new Set(all).size).toBe(each + 4);
-    expect(await heldOn(host)).toEqual(all);
+    expect(await allocatedOn(host)).toEqual(all);
   });
 
   it("restarts containers after a reboot without releasing another runtime's addresses", async () => {
@@ -291,7 +298,7 @@ describe.skipIf(whyNot).each(suites)('Docker of %s', (suite) => {
       ...always.map((name) => start(host, name, { restart: 'always' })),
       ...['once-1', 'once-2'].map((name) => start(host, name)),
     ]);
-    const before = await inDocker(host);
+    const before = await dockerAddresses(host);
     await host.host.reboot();
     await host.startAgent();
     // Another runtime allocates first. Docker then releases the addresses that its containers had before.
@@ -301,13 +308,13 @@ describe.skipIf(whyNot).each(suites)('Docker of %s', (suite) => {
     );
     host.startDriver('--look-every', '1s');
     await host.startDockerd();
-    await until('they run', async () => (await inDocker(host)).length === always.length);
+    await until('they run', async () => (await dockerAddresses(host)).length === always.length);
     await host.type('docker rm $(docker ps --quiet --filter status=exited)');
     await untilLeakScan(host);
-    const now = await inDocker(host);
+    const now = await dockerAddresses(host);
     expect(now).toHaveLength(always.length);
-    expect(await heldOn(host)).toEqual([...others, ...now].sort());
-    await bringBack(host);
+    expect(await allocatedOn(host)).toEqual([...others, ...now].sort());
+    await restoreBridgeSettings(host);
     await untilReached(first, 'web', now[0]);
   });
 
@@ -318,10 +325,10 @@ describe.skipIf(whyNot).each(suites)('Docker of %s', (suite) => {
 
 /** The agent is still dead after twelve hours, which is half of the hold-down. */
 async function expectNoneUntilBack(made: DockerHost): Promise<void> {
-  letPass(12, made.node.place.runDir);
+  simulateHours(12, made.node.place.runDir);
   await expect(start(made, 'none')).rejects.toThrow(/has sent no heartbeat for \d{5} s/);
   await made.type('docker rm -f none many-0');
   await made.startAgent();
   await start(made, 'back');
-  expect(await heldOn(made)).toEqual(await inDocker(made));
+  expect(await allocatedOn(made)).toEqual(await dockerAddresses(made));
 }

@@ -1,13 +1,13 @@
 // Containers of Docker on hosts of tests, and what they and others have there.
 
 import { addressOf, callCni } from '../support/cni.ts';
-import { hedgerowIpam, networkOf } from '../support/testNode.ts';
+import { hedgerowIpam, networkConfig } from '../support/testNode.ts';
 import { until } from '../support/until.ts';
 import type { DockerHost } from './dockerHost.ts';
-import type { Held } from './setting.ts';
+import type { ListedAddress } from './setting.ts';
 
 /** How a container starts. */
-interface Start {
+interface StartOptions {
   readonly network?: string;
   readonly restart?: 'no' | 'always';
 }
@@ -16,7 +16,7 @@ interface Start {
 export async function start(
   { ask }: DockerHost,
   name: string,
-  { network = 'pods', restart = 'no' }: Start = {},
+  { network = 'pods', restart = 'no' }: StartOptions = {},
 ): Promise<void> {
   await ask('POST', `/containers/create?name=${name}`, {
     Image: 'busybox',
@@ -33,7 +33,7 @@ interface Endpoint {
 }
 
 /** Returns the sorted addresses that Docker reports for its containers, or only for the container `name`. */
-export async function inDocker(
+export async function dockerAddresses(
   { ask }: DockerHost,
   network = 'pods',
   name?: string,
@@ -49,9 +49,12 @@ export async function inDocker(
 }
 
 /** What is held in a pool, by default that of the bridges, in order; the host's agent must run. */
-export async function heldOn({ agent }: DockerHost, pool = 'default'): Promise<readonly string[]> {
-  const held = await agent.ask<readonly Held[]>('/v1/addresses');
-  return held
+export async function allocatedOn(
+  { agent }: DockerHost,
+  pool = 'default',
+): Promise<readonly string[]> {
+  const allocations = await agent.ask<readonly ListedAddress[]>('/v1/addresses');
+  return allocations
     .filter((one) => one.pool === pool)
     .map(({ address }) => address)
     .sort();
@@ -79,14 +82,17 @@ export async function claim(
 ): Promise<string> {
   const answer = await callCni({
     ...{ plugin: hedgerowIpam, verb: 'ADD', containerId: container, prefix: host.enter },
-    config: { ...networkOf(node.place.runDir), name: network },
+    config: { ...networkConfig(node.place.runDir), name: network },
     ...(address === '' ? {} : { args: `IP=${address}` }),
   });
   return addressOf(answer);
 }
 
 /** Resolves once the driver has scanned all allocations twice, and released one that no Docker container has. */
-export async function untilLeakScan(made: DockerHost): Promise<void> {
-  const nobodys = await claim(made, 'nobody', { network: 'docker' });
-  await until('the driver has looked', async () => !(await heldOn(made)).includes(nobodys));
+export async function untilLeakScan(dockerHost: DockerHost): Promise<void> {
+  const orphanedAddress = await claim(dockerHost, 'nobody', { network: 'docker' });
+  await until(
+    'the driver has looked',
+    async () => !(await allocatedOn(dockerHost)).includes(orphanedAddress),
+  );
 }

@@ -9,13 +9,13 @@ import { debianRoot } from '../support/debianRoot.ts';
 import { createLan, type Lan } from '../support/namespaces.ts';
 import { createPrivateHost, type PrivateHost } from '../support/privateHost.ts';
 import { formCluster } from '../support/processCluster.ts';
-import type { Ran } from '../support/run.ts';
+import type { RunResult } from '../support/run.ts';
 import { createHome, createNode, hedgerow, type TestNode } from '../support/testNode.ts';
-import { unitRights } from '../support/unitRights.ts';
+import { unitCapabilities } from '../support/unitRights.ts';
 import { until } from '../support/until.ts';
-import { openPage, type Page, poolsOn } from './docPage.ts';
+import { openPage, type Page, poolSpecsOnPage } from './docPage.ts';
 import { type Service, startService } from './service.ts';
-import { layRootfs } from './setting.ts';
+import { createRootfs } from './setting.ts';
 
 /** docs/reference/docker.md. */
 export const page: Page = openPage('reference/docker.md');
@@ -46,14 +46,14 @@ export interface DockerHost {
   /** Resolves once it answers. */
   startDockerd(...args: readonly string[]): Promise<void>;
   /** Runs a shell script. Rejects if it fails. */
-  type(script: string): Promise<Ran>;
+  type(script: string): Promise<RunResult>;
   /** Runs `docker`, and resolves whatever its exit code. */
-  docker(...args: readonly string[]): Promise<Ran>;
+  docker(...args: readonly string[]): Promise<RunResult>;
   /** Asks dockerd itself, which costs no program; rejects when it refuses. */
   ask<T>(method: 'GET' | 'POST' | 'DELETE', path: string, body?: object): Promise<T>;
 }
 
-const driver = [...unitRights('hedgerow-docker.service'), hedgerow, 'docker'];
+const driver = [...unitCapabilities('hedgerow-docker.service'), hedgerow, 'docker'];
 
 const env = {
   /** Debian's Docker comes first: a machine may have another command line, too new for its dockerd. */
@@ -69,7 +69,7 @@ const env = {
  * container, and containerd 1.7, when it comes back, ends one that has none: so the first is named. For the same reason `kill --all` would
  * end nothing, and Docker 28 waits for that when a container gets no address.
  */
-export const runtimeText: string = `#!/bin/sh
+export const crunWrapperScript: string = `#!/bin/sh
 all=$*
 case $all in
   *' ps '*) crun \${all%% ps *} state "\${all##* }" | sed -n 's/.*"pid": *\\([0-9]*\\).*/[\\1]/p' ;;
@@ -79,7 +79,7 @@ esac
 `;
 
 /** Configures dockerd to run without cgroups, a file system of its own or a default bridge. */
-function surroundings(runtime: string): string {
+function daemonConfig(runtime: string): string {
   return JSON.stringify({
     bridge: 'none',
     'default-runtime': 'crun',
@@ -91,22 +91,24 @@ function surroundings(runtime: string): string {
 
 /**
  * Creates `count` hosts that form one cluster with the pools of the page. Each has an image `busybox`. Those whose
- * numbers, from 1 on, are in `newer` run that suite of Debian, and the others this machine's Docker.
+ * numbers, from 1 on, are in `newerDockerHosts` run that suite of Debian, and the others this machine's Docker.
  */
 export async function createDockerHosts(
   cleanup: Cleanup,
   count: number,
-  newer: readonly number[],
+  newerDockerHosts: readonly number[],
   suite: Suite = 'forky',
 ): Promise<readonly DockerHost[]> {
-  const root = newer.length > 0 ? await debianRoot(suite, packages) : undefined;
+  const root = newerDockerHosts.length > 0 ? await debianRoot(suite, packages) : undefined;
   const [home, lan] = [createHome(cleanup), await createLan(cleanup)];
   const numbers = Array.from({ length: count }, (_, at) => at + 1);
   const hosts = await Promise.all(
-    numbers.map((at) => createHost(cleanup, lan, home, at, newer.includes(at) ? root : undefined)),
+    numbers.map((at) =>
+      createHost(cleanup, lan, home, at, newerDockerHosts.includes(at) ? root : undefined),
+    ),
   );
   await Promise.all([
-    formCluster(hosts, poolsOn(page), (host) => host.startAgent(), 'at once'),
+    formCluster(hosts, poolSpecsOnPage(page), (host) => host.startAgent(), 'at once'),
     ...hosts.map((host) => startDocker(cleanup, host)),
   ]);
   return hosts;
@@ -120,33 +122,50 @@ async function createHost(
   root: string | undefined,
 ): Promise<DockerHost> {
   const name = `d${at}`;
-  const on = await lan.addHost(name, `192.0.2.${at}`);
+  const lanHost = await lan.addHost(name, `192.0.2.${at}`);
   const runDir = join(home, name, 'run');
   mkdirSync(runDir, { recursive: true, mode: 0o755 });
-  const host = await createPrivateHost(cleanup, runDir, { on, name, ...(root && { root }) });
-  const node = await createNode(cleanup, home, name, host.enter, `/ip4/${on.address}/tcp/4710`);
-  const unborn = undefined as never;
-  const made: DockerHost = {
-    ...{ host, node, address: on.address, agent: unborn, driver: unborn, dockerd: unborn },
+  const host = await createPrivateHost(cleanup, runDir, {
+    on: lanHost,
+    name,
+    ...(root && { root }),
+  });
+  const node = await createNode(
+    cleanup,
+    home,
+    name,
+    host.enter,
+    `/ip4/${lanHost.address}/tcp/4710`,
+  );
+  const notStarted = undefined as never;
+  const dockerHost: DockerHost = {
+    ...{
+      host,
+      node,
+      address: lanHost.address,
+      agent: notStarted,
+      driver: notStarted,
+      dockerd: notStarted,
+    },
     async startAgent() {
-      made.agent = node.start('--routes', 'host-gw');
-      await made.agent.untilReady();
+      dockerHost.agent = node.start('--routes', 'host-gw');
+      await dockerHost.agent.untilReady();
     },
     startDriver(...args) {
-      made.driver = startService(cleanup, host, 'driver', [...driver, ...args], env);
+      dockerHost.driver = startService(cleanup, host, 'driver', [...driver, ...args], env);
     },
     async startDockerd(...args) {
       const script = 'rm -f /run/docker.pid && exec dockerd "$@"';
       const service = ['sh', '-c', script, 'dockerd', ...args];
-      made.dockerd = startService(cleanup, host, 'dockerd', service, env);
+      dockerHost.dockerd = startService(cleanup, host, 'dockerd', service, env);
       // It takes a question as soon as it has a socket, and answers once it is ready.
-      await until('dockerd answers', () => made.ask('GET', '/info'));
+      await until('dockerd answers', () => dockerHost.ask('GET', '/info'));
     },
     type: (script) => host.must('sh', ['-e', '-c', script], { env, timeoutMs: 300_000 }),
     ask: (...call) => callDockerApi(host.outside('/run/docker.sock'), ...call),
     docker: (...args) => host.run('docker', args, { env, timeoutMs: 300_000 }),
   };
-  return made;
+  return dockerHost;
 }
 
 function callDockerApi<T>(
@@ -173,30 +192,30 @@ function callDockerApi<T>(
 }
 
 /** The driver as systemd starts it: when Docker first calls. */
-const activated = ['systemd-socket-activate', '--listen=/run/hedgerow-docker.sock'];
+const socketActivation = ['systemd-socket-activate', '--listen=/run/hedgerow-docker.sock'];
 
-async function startDocker(cleanup: Cleanup, made: DockerHost): Promise<void> {
-  const { host } = made;
+async function startDocker(cleanup: Cleanup, dockerHost: DockerHost): Promise<void> {
+  const { host } = dockerHost;
   const runtime = `${host.scratch}/crun`;
-  await host.write(runtime, runtimeText, '755');
-  await host.write('/etc/docker/daemon.json', surroundings(runtime));
-  await made.type(page.after('write that file yourself:'));
-  made.driver = startService(cleanup, host, 'driver', [...activated, ...driver], env);
-  await made.startDockerd();
-  const rootfs = await layRootfs(host);
+  await host.write(runtime, crunWrapperScript, '755');
+  await host.write('/etc/docker/daemon.json', daemonConfig(runtime));
+  await dockerHost.type(page.after('write that file yourself:'));
+  dockerHost.driver = startService(cleanup, host, 'driver', [...socketActivation, ...driver], env);
+  await dockerHost.startDockerd();
+  const rootfs = await createRootfs(host);
   // The first process of a container takes no milder signal, and Docker would wait for it for 10 s.
   const image =
     "printf 'FROM plain\\nSTOPSIGNAL SIGKILL\\n' | DOCKER_BUILDKIT=0 docker build -t busybox -";
-  await made.type(`tar -C ${rootfs} -c . | docker import - plain\n${image}`);
+  await dockerHost.type(`tar -C ${rootfs} -c . | docker import - plain\n${image}`);
 }
 
 /** Has the files of the page, and does for them what systemd does when the bridge appears and when Docker starts. */
-export async function bringBack({ host, type }: DockerHost): Promise<void> {
-  const [values, dropIn] = [
+export async function restoreBridgeSettings({ host, type }: DockerHost): Promise<void> {
+  const [sysctlFile, dropIn] = [
     '/etc/sysctl.d/90-pods.conf',
     '/etc/systemd/system/docker.service.d/pods.conf',
   ];
-  await host.write(values, page.file(values));
+  await host.write(sysctlFile, page.file(sysctlFile));
   await type(
     '/usr/lib/systemd/systemd-sysctl --prefix=/net/ipv4/conf/pods0 --prefix=/net/ipv4/neigh/pods0',
   );

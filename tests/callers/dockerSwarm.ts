@@ -24,7 +24,9 @@ export async function startService(nodes: readonly [DockerHost, ...DockerHost[]]
 }
 
 /** Starts the same service with Docker's own allocator and few replicas, on a separate link to avoid conflicts. */
-export async function startControl(nodes: readonly [DockerHost, ...DockerHost[]]): Promise<void> {
+export async function startBaselineService(
+  nodes: readonly [DockerHost, ...DockerHost[]],
+): Promise<void> {
   const network =
     'ip link add own0 type bridge && ip link set own0 up\n' +
     'docker network create --config-only --subnet 198.51.100.0/24 -o parent=own0 own-here';

@@ -7,12 +7,12 @@ import { addressOf } from '../support/cni.ts';
 import { requires } from '../support/requires.ts';
 import { hedgerow } from '../support/testNode.ts';
 import { until } from '../support/until.ts';
-import { expectNothingHeld } from './contract.ts';
+import { expectNoAllocations } from './contract.ts';
 import { openPage } from './docPage.ts';
 import { type Call, createLibcni, type Libcni } from './libcni.ts';
-import { createSetting, heldBy, needed, type Setting } from './setting.ts';
+import { type CallerSetup, commonBinaries, createCallerSetup, listAllocations } from './setting.ts';
 
-const binaries = [...needed, 'bridge', 'ptp', 'host-local', 'ping'];
+const binaries = [...commonBinaries, 'bridge', 'ptp', 'host-local', 'ping'];
 const page = openPage('how-to/migrate.md');
 const conf = '/etc/cni/net.d/old.conflist';
 const routes = [{ dst: '0.0.0.0/0' }];
@@ -45,10 +45,10 @@ const both = {
 
 describe.skipIf(requires({ root: true, netns: true, binaries }))('import from host-local', () => {
   let cleanup: Cleanup;
-  let setting: Setting;
+  let setting: CallerSetup;
   beforeAll(async () => {
     cleanup = createCleanup();
-    setting = await createSetting(cleanup);
+    setting = await createCallerSetup(cleanup);
   });
   afterAll(() => cleanup.run());
 
@@ -105,12 +105,14 @@ describe.skipIf(requires({ root: true, netns: true, binaries }))('import from ho
     const dry = await type(page.after('review the plan:'));
     expect(dry.stdout).toContain(`adopt   ${first}  old/one:eth0`);
     expect(dry.stdout).toContain(`leave   ${left}  old/gone:eth0`);
-    expect(await heldBy(setting)).toEqual([]);
+    expect(await listAllocations(setting)).toEqual([]);
 
     const meanwhile = pings('one', second, 30);
     await type(page.after('`old.conflist.before-hedgerow`:'));
     expect((await meanwhile).stdout).toContain(' 0% packet loss');
-    expect((await heldBy(setting)).map(({ address }) => address)).toEqual([first, second].sort());
+    expect((await listAllocations(setting)).map(({ address }) => address)).toEqual(
+      [first, second].sort(),
+    );
 
     // The agent needs the namespace to release the address if no DEL arrives.
     const shown = await setting.node.json('addr', 'show', first);
@@ -123,7 +125,9 @@ describe.skipIf(requires({ root: true, netns: true, binaries }))('import from ho
     await pings('three', first);
     expect(await after.del(one)).toMatchObject({ ok: true });
     await end(one);
-    expect((await heldBy(setting)).map(({ address }) => address)).toEqual([second, third].sort());
+    expect((await listAllocations(setting)).map(({ address }) => address)).toEqual(
+      [second, third].sort(),
+    );
 
     await type(openPage('reference/migration.md').after('and restores the file:'));
     const again = await network(conf);
@@ -136,7 +140,7 @@ describe.skipIf(requires({ root: true, netns: true, binaries }))('import from ho
     expect((await host.must('ls', ['/var/lib/cni/networks/old'])).stdout).not.toMatch(/^10\./m);
     for (const address of [second, third])
       await setting.node.json('addr', 'release', address, '--force');
-    await expectNothingHeld(setting);
+    await expectNoAllocations(setting);
   });
 
   it('adopts both addresses of a container', async () => {
@@ -145,12 +149,12 @@ describe.skipIf(requires({ root: true, netns: true, binaries }))('import from ho
     const call = await container('dual');
     const { answer } = await (await network(path)).add(call);
     await type(`hedgerow import host-local --conf ${path} --yes`);
-    const held = await heldBy(setting);
+    const held = await listAllocations(setting);
     expect(held.map(({ address }) => address)).toEqual(
       answer?.ips?.map((ip) => ip.address.replace(/\/.*/, '')),
     );
     const after = await network(path);
     expect(await after.del(call)).toMatchObject({ ok: true });
-    await expectNothingHeld(setting);
+    await expectNoAllocations(setting);
   });
 });

@@ -13,7 +13,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { type Cleanup, createCleanup } from '../support/cleanup.ts';
-import { type Ran, run } from '../support/run.ts';
+import { type RunResult, run } from '../support/run.ts';
 import { createHome, hedgerow, hedgerowIpam } from '../support/testNode.ts';
 
 const script = fileURLToPath(new URL('../../scripts/installPlugin.mjs', import.meta.url));
@@ -27,7 +27,7 @@ beforeEach(() => {
 afterEach(() => cleanup.run());
 
 /** As npm runs it for a user who stands in `home`. */
-function install(...args: readonly string[]): Promise<Ran> {
+function install(...args: readonly string[]): Promise<RunResult> {
   return run(process.execPath, [script, ...args], { env: { INIT_CWD: home } });
 }
 

@@ -3,7 +3,7 @@
 
 import { type CniAnswer, type CniCall, callCni } from '../support/cni.ts';
 import type { NetworkList } from './page.ts';
-import { pluginDir, type Setting } from './setting.ts';
+import { type CallerSetup, pluginDir } from './setting.ts';
 
 /** One call of a runtime. */
 export interface Call {
@@ -26,7 +26,7 @@ export interface Libcni {
 }
 
 /** Calls the plugins of the list. */
-export function createLibcni({ host }: Pick<Setting, 'host'>, list: NetworkList): Libcni {
+export function createLibcni({ host }: Pick<CallerSetup, 'host'>, list: NetworkList): Libcni {
   const results = new Map<string, unknown>();
   const run = (
     verb: CniCall['verb'],
@@ -36,8 +36,10 @@ export function createLibcni({ host }: Pick<Setting, 'host'>, list: NetworkList)
   ): Promise<CniAnswer> => {
     const { cniVersion, name } = list;
     const declared = Object.keys(plugin['capabilities'] ?? {});
-    const wanted = Object.entries(call.capabilities ?? {});
-    const runtimeConfig = Object.fromEntries(wanted.filter(([key]) => declared.includes(key)));
+    const capabilities = Object.entries(call.capabilities ?? {});
+    const runtimeConfig = Object.fromEntries(
+      capabilities.filter(([key]) => declared.includes(key)),
+    );
     return callCni({
       plugin: `${pluginDir}/${String(plugin['type'])}`,
       verb,
@@ -51,29 +53,29 @@ export function createLibcni({ host }: Pick<Setting, 'host'>, list: NetworkList)
       prefix: host.enter,
     });
   };
-  const fine: CniAnswer = { ok: true, answer: undefined, stderr: '', ms: 0 };
-  const all = async (
+  const emptySuccess: CniAnswer = { ok: true, answer: undefined, stderr: '', ms: 0 };
+  const runChain = async (
     verb: CniCall['verb'],
     plugins: NetworkList['plugins'],
     call: Call,
   ): Promise<CniAnswer> => {
-    let last = fine;
+    let last = emptySuccess;
     for (const plugin of plugins) {
-      const before = verb === 'ADD' ? last.answer : results.get(call.id);
-      last = await run(verb, plugin, call, before);
+      const previousResult = verb === 'ADD' ? last.answer : results.get(call.id);
+      last = await run(verb, plugin, call, previousResult);
       if (!last.ok) return last;
     }
     return last;
   };
   return {
     async add(call) {
-      const added = await all('ADD', list.plugins, call);
+      const added = await runChain('ADD', list.plugins, call);
       if (added.ok) results.set(call.id, added.answer);
       return added;
     },
-    check: (call) => all('CHECK', list.plugins, call),
+    check: (call) => runChain('CHECK', list.plugins, call),
     async del(call) {
-      const deleted = await all('DEL', list.plugins.toReversed(), call);
+      const deleted = await runChain('DEL', list.plugins.toReversed(), call);
       if (deleted.ok) results.delete(call.id);
       return deleted;
     },

@@ -3,7 +3,7 @@
 
 import { type CniAnswer, type CniCall, callCni } from '../support/cni.ts';
 import type { Caller } from './contract.ts';
-import { pluginDir, type Setting } from './setting.ts';
+import { type CallerSetup, pluginDir } from './setting.ts';
 
 /** A caller of one plugin, whose single calls a test may make too. */
 export interface MainPlugin extends Caller {
@@ -16,7 +16,7 @@ export interface MainPlugin extends Caller {
 
 /** Calls the plugin that `config` names as its `type`. */
 export function createMainPlugin(
-  { host }: Pick<Setting, 'host'>,
+  { host }: Pick<CallerSetup, 'host'>,
   config: Readonly<Record<string, unknown>>,
 ): MainPlugin {
   const call: MainPlugin['call'] = (name, verb, overrides = {}) =>

@@ -6,7 +6,7 @@ import { createCleanup } from '../support/cleanup.ts';
 import { formCluster, startReady } from '../support/processCluster.ts';
 import { requires } from '../support/requires.ts';
 import { until } from '../support/until.ts';
-import { claim, heldOn, inDocker, start } from './dockerContainers.ts';
+import { allocatedOn, claim, dockerAddresses, start } from './dockerContainers.ts';
 import { createDockerHosts, type DockerHost } from './dockerHost.ts';
 import { openPage } from './docPage.ts';
 import { createOldCluster, type Machine, networkText, oldClusterNeeds } from './oldCluster.ts';
@@ -326,23 +326,23 @@ describe.skipIf(requires({ root: true, netns: true, binaries: dockerNeeds }))('D
       'hedgerow pool set default exclude+=10.244.0.3 exclude+=10.244.0.4',
     );
     await type(scripts.docker);
-    expect(await heldOn(host)).toEqual(await inDocker(host, 'old'));
+    expect(await allocatedOn(host)).toEqual(await dockerAddresses(host, 'old'));
     await expect(type(scripts.end)).rejects.toThrow('d1');
     await expect(claim(host, 'early', { address: '10.244.0.2' })).rejects.toThrow(/fence/);
 
     await type(scripts.undoDocker);
-    expect(await heldOn(host)).toEqual([]);
+    expect(await allocatedOn(host)).toEqual([]);
     await type(scripts.docker);
-    expect(await heldOn(host)).toEqual(['10.244.0.9']);
+    expect(await allocatedOn(host)).toEqual(['10.244.0.9']);
 
     await type('docker rm -f web');
     await type(scripts.dockerAgain);
-    expect(await heldOn(host)).toEqual([]);
+    expect(await allocatedOn(host)).toEqual([]);
     await type(scripts.end);
     await type('docker network create --ipam-driver hedgerow --subnet 10.244.0.0/16 pods');
     await type('docker run -d --network pods --ip 10.244.0.9 --name web busybox sleep 100000');
     for (const name of ['one', 'two']) await start(host, name);
-    expect(await inDocker(host)).toHaveLength(3);
+    expect(await dockerAddresses(host)).toHaveLength(3);
     for (const address of ['10.244.0.3', '10.244.0.4'])
       await expect(claim(host, 'late', { address })).rejects.toThrow(/exclude/);
   });

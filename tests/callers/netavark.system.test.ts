@@ -2,9 +2,9 @@
 
 import { expect, it } from 'vitest';
 import { logLines } from '../support/logLines.ts';
-import { describeCaller, expectNothingHeld } from './contract.ts';
-import { connect, createNetavark, type Netavark, typed } from './netavark.ts';
-import { heldBy } from './setting.ts';
+import { describeCaller, expectNoAllocations } from './contract.ts';
+import { createNetavark, type Netavark, networkDefinition, setupRequest } from './netavark.ts';
+import { listAllocations } from './setting.ts';
 
 let netavark: Netavark;
 
@@ -26,10 +26,13 @@ describeCaller(
     }
 
     it("create a network with Podman's own IPAM and DNS turned off", async () => {
-      const made = await call(['create'], typed);
-      const kept = { ...typed, dns_enabled: false, ipam_options: { driver: 'none' } };
+      const made = await call(['create'], networkDefinition);
+      const kept = { ...networkDefinition, dns_enabled: false, ipam_options: { driver: 'none' } };
       expect(made).toEqual({ code: 0, answer: kept });
-      const refused = await call(['create'], { ...typed, options: { pools: 'none-such' } });
+      const refused = await call(['create'], {
+        ...networkDefinition,
+        options: { pools: 'none-such' },
+      });
       expect(refused).toMatchObject({
         code: 1,
         answer: { error: expect.stringContaining('none-such') },
@@ -48,7 +51,7 @@ describeCaller(
         static_mac: '02:00:00:00:00:07',
         aliases: ['web'],
       };
-      const said = connect('web', { ...wish, interface_name: 'eth0' }, ports);
+      const said = setupRequest('web', { ...wish, interface_name: 'eth0' }, ports);
       const { answer } = await call(['setup', '/run/netns/web'], said);
       expect(answer).toEqual({
         dns_search_domains: [],
@@ -69,7 +72,7 @@ describeCaller(
         code: 1,
         answer: { error: expect.stringContaining('already has') },
       });
-      expect(await heldBy(setting)).toHaveLength(2);
+      expect(await listAllocations(setting)).toHaveLength(2);
       const rules = await host.must('iptables', ['-t', 'nat', '-S']);
       expect(rules.stdout).toContain('--to-destination 10.244.0.77:80');
       expect(await masked()).toContain('10.244.0.77 comment');
@@ -83,7 +86,7 @@ describeCaller(
       expect((await host.must('iptables', ['-t', 'nat', '-S'])).stdout).not.toContain(
         '10.244.0.77',
       );
-      await expectNothingHeld(setting);
+      await expectNoAllocations(setting);
       await expect
         .poll(() => logLines(setting.node, 'address', '10.244.0.77').slice(-2), { timeout: 60_000 })
         .toMatchObject([
@@ -103,13 +106,13 @@ describeCaller(
       const ports = [{ container_port: 80, host_ip: '', host_port: 0, protocol: 'tcp', range: 1 }];
       const { code, answer } = await call(
         ['setup', '/run/netns/half'],
-        connect('half', { interface_name: 'eth0' }, ports),
+        setupRequest('half', { interface_name: 'eth0' }, ports),
       );
       expect({ code, answer }).toEqual({
         code: 1,
         answer: { error: expect.stringMatching(/^portmap: .*port/) },
       });
-      await expectNothingHeld(setting);
+      await expectNoAllocations(setting);
     });
 
     it('leave a running container unchanged if connecting a second network fails', async () => {
@@ -117,25 +120,25 @@ describeCaller(
       const ip = async (...words: string[]) =>
         (await setting.host.must('ip', ['-n', 'two', ...words])).stdout;
       await setting.host.must('ip', ['netns', 'add', 'two']);
-      const first = connect('two');
+      const first = setupRequest('two');
       expect((await call(['setup', '/run/netns/two'], first)).code).toBe(0);
       const before = [await ip('-o', 'link'), await ip('route')];
       // Its gateway is the same one, and the container has a route there.
-      const { network, ...more } = connect('two', { interface_name: 'eth1' });
+      const { network, ...more } = setupRequest('two', { interface_name: 'eth1' });
       const second = { ...more, network: { ...(network as object), name: 'other' } };
       expect(await call(['setup', '/run/netns/two'], second)).toMatchObject({
         code: 1,
         answer: { error: expect.stringMatching(/^ptp: .*file exists/) },
       });
       expect([await ip('-o', 'link'), await ip('route')]).toEqual(before);
-      expect(await heldBy(setting)).toHaveLength(2);
+      expect(await listAllocations(setting)).toHaveLength(2);
       expect((await call(['teardown', '/run/netns/two'], first)).code).toBe(0);
-      await expectNothingHeld(setting);
+      await expectNoAllocations(setting);
     });
 
     it('are refused for rootless Podman', async () => {
       const env = { _CONTAINERS_USERNS_CONFIGURED: 'done' };
-      const { answer } = await call(['create'], typed, env);
+      const { answer } = await call(['create'], networkDefinition, env);
       expect(answer).toEqual({ error: expect.stringContaining('Run podman as root') });
     });
   },

@@ -3,7 +3,7 @@
 import type { Cleanup } from '../support/cleanup.ts';
 import { hedgerow } from '../support/testNode.ts';
 import type { Caller } from './contract.ts';
-import type { Setting } from './setting.ts';
+import type { CallerSetup } from './setting.ts';
 
 /** Where netavark looks for drivers, one of which is ours. */
 const driverDir = '/usr/local/lib/netavark';
@@ -21,14 +21,14 @@ export interface Netavark extends Caller {
 }
 
 /** As `podman network create --driver hedgerow` fills it in. */
-export const typed: Json = {
+export const networkDefinition: Json = {
   ...{ name: 'pods', id: 'b'.repeat(64), driver: 'hedgerow', created: '2026-12-21T00:00:00Z' },
   ...{ ipv6_enabled: false, internal: false, dns_enabled: true, ipam_options: {}, labels: {} },
   options: { pools: 'default+default6' },
 };
 
 /** Returns netavark's request for a container: its name, its user's options and its ports. */
-export function connect(
+export function setupRequest(
   name: string,
   options: Json = { interface_name: 'eth0' },
   ports: readonly Json[] | null = null,
@@ -37,24 +37,29 @@ export function connect(
     container_id: Buffer.from(name).toString('hex').padEnd(64, '0'),
     container_name: name,
     port_mappings: ports,
-    network: { ...typed, dns_enabled: false, ipam_options: { driver: 'none' }, subnets: null },
+    network: {
+      ...networkDefinition,
+      dns_enabled: false,
+      ipam_options: { driver: 'none' },
+      subnets: null,
+    },
     network_options: options,
   };
 }
 
 /** Installs the driver. Containers are network namespaces. */
-export async function createNetavark({ host }: Setting, cleanup: Cleanup): Promise<Netavark> {
+export async function createNetavark({ host }: CallerSetup, cleanup: Cleanup): Promise<Netavark> {
   await host.must('mkdir', ['-p', driverDir]);
   cleanup.add('driver', () => host.run('rm', ['-r', driverDir]));
-  const places = ['--bin-dir', '/opt/cni/bin', '--netavark-dir', driverDir];
-  await host.must(hedgerow, ['install', ...places]);
+  const directoryFlags = ['--bin-dir', '/opt/cni/bin', '--netavark-dir', driverDir];
+  await host.must(hedgerow, ['install', ...directoryFlags]);
   const call: Netavark['call'] = async (args, request, env = {}) => {
     const input = JSON.stringify(request);
     const { code, stdout } = await host.run(`${driverDir}/hedgerow`, args, { input, env });
     return { code, answer: stdout === '' ? undefined : JSON.parse(stdout) };
   };
   const must = async (verb: string, name: string): Promise<void> => {
-    const { code, answer } = await call([verb, `/run/netns/${name}`], connect(name));
+    const { code, answer } = await call([verb, `/run/netns/${name}`], setupRequest(name));
     if (code !== 0) throw new Error(`${verb} ${name}: ${JSON.stringify(answer)}`);
   };
   return {

@@ -5,13 +5,13 @@ import { createCleanup } from '../support/cleanup.ts';
 import { addressOf, callCni } from '../support/cni.ts';
 import { requires } from '../support/requires.ts';
 import { sample } from '../support/sample.ts';
-import { hedgerowIpam, networkOf } from '../support/testNode.ts';
-import { letPass } from '../support/timePasses.ts';
+import { hedgerowIpam, networkConfig } from '../support/testNode.ts';
+import { simulateHours } from '../support/timePasses.ts';
 import { until } from '../support/until.ts';
 import { createNomadHosts, type NomadHost, page } from './nomadHost.ts';
-import { type Held, needed } from './setting.ts';
+import { commonBinaries, type ListedAddress } from './setting.ts';
 
-const binaries = [...needed, 'micromamba', 'ptp', 'portmap', 'iptables', 'sysctl', 'ss'];
+const binaries = [...commonBinaries, 'micromamba', 'ptp', 'portmap', 'iptables', 'sysctl', 'ss'];
 const updates = sample([1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12], 12);
 const fixed = '10.244.0.50';
 
@@ -33,7 +33,7 @@ const fetchPage = (place: string): string => `timeout 3 busybox wget -Y off -qO-
 const fetchUntilClosed = (address: string): string =>
   `bash -ec 'exec 3<>/dev/tcp/${address}/80; printf "GET / HTTP/1.0\\r\\n\\r\\n" >&3; cat <&3'`;
 /** Nomad names an allocation's network namespace by its id. */
-const inside = ({ container }: Held, command: string): string =>
+const inside = ({ container }: ListedAddress, command: string): string =>
   `ip netns exec ${container} ${command}`;
 
 async function untilServed(from: NomadHost, command: string): Promise<void> {
@@ -50,7 +50,7 @@ describe.skipIf(requires({ root: true, netns: true, binaries }))('Nomad', () => 
   afterAll(() => cleanup.run());
 
   const allHeld = async () => [...(await first.held()), ...(await second.held())];
-  const oneOn = async (client: NomadHost) => (await client.held())[0] as Held;
+  const oneOn = async (client: NomadHost) => (await client.held())[0] as ListedAddress;
   async function allocations(job: string, status: string): Promise<readonly Allocation[]> {
     const all = await first.get<readonly Allocation[]>(`job/${job}/allocations`);
     return all.filter(({ ClientStatus }) => ClientStatus === status);
@@ -109,7 +109,7 @@ describe.skipIf(requires({ root: true, netns: true, binaries }))('Nomad', () => 
   it('restarts a client and starts allocations an hour after the agent died', async () => {
     const before = await second.held();
     await Promise.all([second.agent.kill(), second.stopNomad()]);
-    letPass(1, second.node.place.runDir);
+    simulateHours(1, second.node.place.runDir);
     await second.startNomad();
     await first.type('nomad job scale -detach web 6');
     await until('six run', async () => (await allocations('web', 'running')).length === 6);
@@ -144,7 +144,7 @@ describe.skipIf(requires({ root: true, netns: true, binaries }))('Nomad', () => 
 
   // Whether an update meets its predecessor's address is a race inside Nomad, so here the address is certainly in use at first.
   it('allocates a fixed address as soon as it is released, within one deployment', async () => {
-    const config = networkOf(first.node.place.runDir);
+    const config = networkConfig(first.node.place.runDir);
     const call = { plugin: hedgerowIpam, containerId: 'old', config, prefix: first.host.enter };
     expect(addressOf(await callCni({ ...call, verb: 'ADD', args: `IP=${fixed}` }))).toBe(fixed);
     const failed = until('it fails', async () => (await allocations('db', 'failed'))[0]);

@@ -12,7 +12,7 @@ import { createHome, createNode, hedgerow, type TestNode } from '../support/test
 import { until } from '../support/until.ts';
 import { openPage, type Page } from './docPage.ts';
 import { startService } from './service.ts';
-import { type Held, installPlugins } from './setting.ts';
+import { installPlugins, type ListedAddress } from './setting.ts';
 
 /** docs/reference/nomad.md. */
 export const page: Page = openPage('reference/nomad.md');
@@ -37,14 +37,21 @@ export interface NomadHost {
   /** Reads a path of Nomad's API. */
   get<T>(path: string): Promise<T>;
   /** The node's addresses; its agent must run. */
-  held(): Promise<readonly Held[]>;
+  held(): Promise<readonly ListedAddress[]>;
 }
 
 const serverAddress = '192.0.2.1';
 
 /** Nomad contacts nothing but the other host: no update check, no cloud metadata, no Consul and no Vault. */
 function configOf(name: string, address: string): string {
-  const denied = ['env_aws', 'env_azure', 'env_digitalocean', 'env_gce', 'consul', 'vault'];
+  const deniedFingerprints = [
+    'env_aws',
+    'env_azure',
+    'env_digitalocean',
+    'env_gce',
+    'consul',
+    'vault',
+  ];
   return `
 name                        = "${name}"
 data_dir                    = "/run/nomad"
@@ -73,7 +80,7 @@ client {
   memory_total_mb   = 10000
   options = {
     "driver.allowlist"     = "raw_exec"
-    "fingerprint.denylist" = "${denied.join()}"
+    "fingerprint.denylist" = "${deniedFingerprints.join()}"
   }
 }
 plugin "raw_exec" {
@@ -106,18 +113,24 @@ interface Lab {
 
 async function createHost({ cleanup, bin, home, lan }: Lab, at: number): Promise<NomadHost> {
   const name = `client-${at}`;
-  const on = await lan.addHost(name, `192.0.2.${at}`);
+  const lanHost = await lan.addHost(name, `192.0.2.${at}`);
   const runDir = join(home, name, 'run');
   mkdirSync(runDir, { recursive: true, mode: 0o755 });
-  const host = await createPrivateHost(cleanup, runDir, { on, name });
-  const node = await createNode(cleanup, home, name, host.enter, `/ip4/${on.address}/tcp/4710`);
+  const host = await createPrivateHost(cleanup, runDir, { on: lanHost, name });
+  const node = await createNode(
+    cleanup,
+    home,
+    name,
+    host.enter,
+    `/ip4/${lanHost.address}/tcp/4710`,
+  );
   const PATH = `${dirname(hedgerow)}:/usr/sbin:/usr/bin:/sbin:/bin:${bin}`;
   const env = { PATH, HEDGEROW_STATE: node.place.stateDir, NOMAD_ADDR: 'http://127.0.0.1:4646' };
-  const made: NomadHost = {
-    ...{ host, node, address: on.address, agent: undefined as never },
+  const nomadHost: NomadHost = {
+    ...{ host, node, address: lanHost.address, agent: undefined as never },
     async startAgent() {
-      made.agent = node.start('--routes', 'host-gw');
-      await made.agent.untilReady();
+      nomadHost.agent = node.start('--routes', 'host-gw');
+      await nomadHost.agent.untilReady();
     },
     async startNomad() {
       const command = [
@@ -125,15 +138,15 @@ async function createHost({ cleanup, bin, home, lan }: Lab, at: number): Promise
         '-c',
         'echo $$ >/run/nomad.pid && exec nomad agent -config /etc/nomad.hcl',
       ];
-      await made.type('rm -f nomad.log');
+      await nomadHost.type('rm -f nomad.log');
       startService(cleanup, host, 'nomad', command, env);
       await until('Nomad has registered', () =>
-        made.type('grep "registration complete" nomad.log'),
+        nomadHost.type('grep "registration complete" nomad.log'),
       );
     },
     async stopNomad() {
-      await made.type('kill -INT $(cat /run/nomad.pid)');
-      await until('Nomad has ended', () => made.type('test ! -e /proc/$(cat /run/nomad.pid)'));
+      await nomadHost.type('kill -INT $(cat /run/nomad.pid)');
+      await until('Nomad has ended', () => nomadHost.type('test ! -e /proc/$(cat /run/nomad.pid)'));
     },
     async type(script) {
       const args = ['-ec', `cd ${host.scratch}\n${script}`];
@@ -141,13 +154,13 @@ async function createHost({ cleanup, bin, home, lan }: Lab, at: number): Promise
     },
     writeJob: (file, text) => host.write(`${host.scratch}/${file}`, text),
     get: async (path) =>
-      JSON.parse(await made.type(`busybox wget -Y off -qO- $NOMAD_ADDR/v1/${path}`)),
-    held: () => made.agent.ask('/v1/addresses'),
+      JSON.parse(await nomadHost.type(`busybox wget -Y off -qO- $NOMAD_ADDR/v1/${path}`)),
+    held: () => nomadHost.agent.ask('/v1/addresses'),
   };
   await installPlugins(host);
   await host.write('/opt/cni/config/pods.conflist', page.file('/opt/cni/config/pods.conflist'));
-  await host.write('/etc/nomad.hcl', configOf(name, on.address));
+  await host.write('/etc/nomad.hcl', configOf(name, lanHost.address));
   // Where Nomad finds cgroups it creates its own, which would outlive this host.
-  await made.type('mount -t ramfs none /sys/fs/cgroup\nsysctl -w net.ipv4.ip_forward=1');
-  return made;
+  await nomadHost.type('mount -t ramfs none /sys/fs/cgroup\nsysctl -w net.ipv4.ip_forward=1');
+  return nomadHost;
 }

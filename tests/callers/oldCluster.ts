@@ -10,13 +10,19 @@ import type { Cleanup } from '../support/cleanup.ts';
 import { debianPluginDir } from '../support/cni.ts';
 import { createLan } from '../support/namespaces.ts';
 import { createPrivateHost, type PrivateHost } from '../support/privateHost.ts';
-import type { Ran } from '../support/run.ts';
+import type { RunResult } from '../support/run.ts';
 import { createHome, createNode, hedgerow, type TestNode } from '../support/testNode.ts';
-import { unitRights } from '../support/unitRights.ts';
-import { needed } from './setting.ts';
+import { unitCapabilities } from '../support/unitRights.ts';
+import { commonBinaries } from './setting.ts';
 
 /** Programs that these machines need. */
-export const oldClusterNeeds: readonly string[] = [...needed, 'ptp', 'macvlan', 'host-local', 'jq'];
+export const oldClusterNeeds: readonly string[] = [
+  ...commonBinaries,
+  'ptp',
+  'macvlan',
+  'host-local',
+  'jq',
+];
 
 /** One machine. */
 export interface Machine {
@@ -24,7 +30,7 @@ export interface Machine {
   readonly host: PrivateHost;
   readonly node: TestNode;
   /** Runs a script with `hedgerow` on the path, and resolves whatever its exit code. */
-  type(script: string): Promise<Ran>;
+  type(script: string): Promise<RunResult>;
   /** Starts a script in the same way. `kill` sends SIGKILL to the program that it ends with `exec`. */
   begin(script: string): { readonly ended: Promise<unknown>; kill(): void };
   /** Adds a container with the file as it is now. Resolves to its address, or to undefined if the ADD failed. */
@@ -44,14 +50,14 @@ export interface OldCluster {
 }
 
 /** A runtime: calls the first plugin of a list. The process is a CNI call from the moment that it reads the file. */
-const CALL = `
+const CALL_PLUGIN_SCRIPT = `
 set -e
 config=$(jq -c '.plugins[0] + {name, cniVersion}' "$1")
 printf %s "$config" >"/run/$CNI_CONTAINERID.json"
 exec "$CNI_PATH/$(printf %s "$config" | jq -r .type)" <"/run/$CNI_CONTAINERID.json"`;
 
 /** Like whereabouts, it allocates the lowest free address of a range that all nodes share. The range must begin at .0. */
-const whereabouts = (store: string): string => `#!/bin/sh
+const fakeWhereaboutsScript = (store: string): string => `#!/bin/sh
 range=$(jq -r .ipam.range)
 if [ "$CNI_COMMAND" = DEL ]; then
   grep -ls "^$CNI_CONTAINERID " ${store}/* | xargs rm -f
@@ -80,31 +86,33 @@ export async function createOldCluster(cleanup: Cleanup, count: number): Promise
   const machines = await Promise.all(
     Array.from({ length: count }, async (_, at) => {
       const name = `m${at + 1}`;
-      const on = await lan.addHost(name, `192.0.2.${at + 1}`);
+      const lanHost = await lan.addHost(name, `192.0.2.${at + 1}`);
       const runDir = join(home, name, 'run');
       mkdirSync(runDir, { recursive: true });
-      const host = await createPrivateHost(cleanup, runDir, { on });
+      const host = await createPrivateHost(cleanup, runDir, { on: lanHost });
       const plugins = [`${debianPluginDir}/*`, `${dirname(hedgerow)}/hedgerow-ipam`];
       await host.must('sh', ['-c', `ln -s ${plugins.join(' ')} /opt/cni/bin/`]);
-      writeFileSync(host.outside('/opt/cni/bin/whereabouts'), whereabouts(store), { mode: 0o755 });
+      writeFileSync(host.outside('/opt/cni/bin/whereabouts'), fakeWhereaboutsScript(store), {
+        mode: 0o755,
+      });
       const node = await createNode(
         cleanup,
         home,
         name,
-        [...host.enter, ...unitRights()],
-        `/ip4/${on.address}/tcp/4710`,
+        [...host.enter, ...unitCapabilities()],
+        `/ip4/${lanHost.address}/tcp/4710`,
       );
-      return machineOf(name, host, node);
+      return createMachine(name, host, node);
     }),
   );
-  return { machines, store, ipPools: (range) => ipPoolsIn(store, range) };
+  return { machines, store, ipPools: (range) => renderIpPools(store, range) };
 }
 
-function machineOf(name: string, host: PrivateHost, node: TestNode): Machine {
+function createMachine(name: string, host: PrivateHost, node: TestNode): Machine {
   const PATH = `${host.scratch}:${dirname(hedgerow)}:${process.env['PATH']}:/usr/sbin:/sbin`;
   const env = { PATH, HEDGEROW_STATE: node.place.stateDir };
-  const call = (verb: string, conf: string, id: string, pod = id): Promise<Ran> =>
-    host.run('sh', ['-c', CALL, 'runtime', conf], {
+  const call = (verb: string, conf: string, id: string, pod = id): Promise<RunResult> =>
+    host.run('sh', ['-c', CALL_PLUGIN_SCRIPT, 'runtime', conf], {
       env: {
         ...{ CNI_COMMAND: verb, CNI_CONTAINERID: id, CNI_NETNS: `/run/netns/${id}` },
         ...{ CNI_IFNAME: 'eth0', CNI_PATH: '/opt/cni/bin' },
@@ -141,7 +149,7 @@ function machineOf(name: string, host: PrivateHost, node: TestNode): Machine {
   };
 }
 
-function ipPoolsIn(store: string, range: string): string {
+function renderIpPools(store: string, range: string): string {
   const allocations = readdirSync(store).flatMap((offset) => {
     try {
       const [id, pod] = readFileSync(join(store, offset), 'utf8').trim().split(' ');

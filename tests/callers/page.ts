@@ -1,7 +1,7 @@
 // docs/reference/cni-networks.md: the tests write the files that it tells its readers to write, so that the page cannot tell them anything that
 // does not work.
 
-import { openPage, poolsOn } from './docPage.ts';
+import { openPage, poolSpecsOnPage } from './docPage.ts';
 
 const page = openPage('reference/cni-networks.md');
 
@@ -24,7 +24,7 @@ export function pageNetwork(path: string): NetworkList {
 
 /** The pools that `hedgerow init` makes on the page. */
 export function pagePools(): readonly string[] {
-  return poolsOn(page);
+  return poolSpecsOnPage(page);
 }
 
 /** What a runtime hands to the list's first plugin. */

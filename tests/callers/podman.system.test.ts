@@ -1,10 +1,10 @@
 // Podman as docs/reference/cni-networks.md sets it up.
 
 import { expect, it } from 'vitest';
-import type { Ran } from '../support/run.ts';
-import { describeCaller, expectNothingHeld, unique } from './contract.ts';
+import type { RunResult } from '../support/run.ts';
+import { describeCaller, expectNoAllocations, uniqueName } from './contract.ts';
 import { createPodman } from './podman.ts';
-import { heldBy } from './setting.ts';
+import { listAllocations } from './setting.ts';
 
 const RUN = ['run', '--detach', '--network', 'bridged'];
 const SLEEP = ['localhost/busybox', 'sleep', '100000'];
@@ -21,13 +21,13 @@ describeCaller(
   (stage) => {
     it('stops a container, which frees its address, then removes it', async () => {
       const { setting, caller } = stage();
-      const name = unique('stopped');
+      const name = uniqueName('stopped');
       await caller.start(name);
-      expect(await heldBy(setting)).toHaveLength(1);
+      expect(await listAllocations(setting)).toHaveLength(1);
       await setting.host.must('podman', ['stop', '--time', '0', name]);
-      await expectNothingHeld(setting);
+      await expectNoAllocations(setting);
       await caller.remove(name);
-      await expectNothingHeld(setting);
+      await expectNoAllocations(setting);
     });
 
     it("resolves a DNS name on Podman's own network before Hedgerow's domain", async () => {
@@ -55,27 +55,27 @@ describeCaller(
         expect(stdout).toContain('Address: 10.89.7.2');
       }
       await caller.remove('db');
-      await expectNothingHeld(setting);
+      await expectNoAllocations(setting);
     });
 
     it('allocates a requested address, and refuses one that is in use', async () => {
       const { setting, caller } = stage();
-      const [first, again, other] = [unique('first'), unique('again'), unique('other')];
+      const [first, again, other] = [uniqueName('first'), uniqueName('again'), uniqueName('other')];
       await caller.start(first);
-      const [{ address = '' } = {}] = await heldBy(setting);
-      const ask = (name: string): Promise<Ran> =>
+      const [{ address = '' } = {}] = await listAllocations(setting);
+      const ask = (name: string): Promise<RunResult> =>
         setting.host.run('podman', [...RUN, '--ip', address, '--name', name, ...SLEEP]);
       const refused = await ask(other);
       expect(refused.code).not.toBe(0);
       expect(refused.stderr).toContain(address);
       await caller.remove(other);
-      expect(await heldBy(setting)).toMatchObject([{ address }]);
+      expect(await listAllocations(setting)).toMatchObject([{ address }]);
       await caller.remove(first);
       const given = await ask(again);
       expect(given.code, given.stderr).toBe(0);
-      expect(await heldBy(setting)).toMatchObject([{ address }]);
+      expect(await listAllocations(setting)).toMatchObject([{ address }]);
       await caller.remove(again);
-      await expectNothingHeld(setting);
+      await expectNoAllocations(setting);
     });
   },
 );

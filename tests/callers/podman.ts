@@ -4,12 +4,12 @@
 import type { PrivateHost } from '../support/privateHost.ts';
 import type { Caller } from './contract.ts';
 import { pageFile } from './page.ts';
-import type { Setting } from './setting.ts';
+import type { CallerSetup } from './setting.ts';
 
 /** The page's part of containers.conf. */
-const ON_THE_PAGE = '/etc/containers/containers.conf.d/cni.conf';
+const DOCUMENTED_CONFIG_PATH = '/etc/containers/containers.conf.d/cni.conf';
 
-const SURROUNDINGS = `
+const SANDBOX_CONFIG = `
 [containers]
 cgroups = "disabled"
 cgroupns = "host"
@@ -33,7 +33,7 @@ export async function preparePodman(
   rootfs: string,
   storage: 'vfs' | 'overlay' = 'vfs',
 ): Promise<void> {
-  await host.write('/etc/containers/containers.conf', SURROUNDINGS);
+  await host.write('/etc/containers/containers.conf', SANDBOX_CONFIG);
   await host.write('/etc/containers/storage.conf', STORAGE.replace('DRIVER', storage));
   const image = `${host.scratch}/busybox.tar`;
   await host.must('tar', ['-C', rootfs, '-cf', image, '.']);
@@ -42,18 +42,18 @@ export async function preparePodman(
 
 /** Runs containers of an imported image on the network with this name. */
 export async function createPodman(
-  { host, rootfs }: Setting,
+  { host, rootfs }: CallerSetup,
   network: { readonly path: string; readonly name: string },
 ): Promise<Caller> {
-  await host.write(ON_THE_PAGE, pageFile(ON_THE_PAGE));
+  await host.write(DOCUMENTED_CONFIG_PATH, pageFile(DOCUMENTED_CONFIG_PATH));
   await host.write(network.path, pageFile(network.path));
   await preparePodman(host, rootfs);
   return {
     async start(name) {
       // busybox pings by a raw socket.
-      const where = ['--name', name, '--network', network.name, '--cap-add', 'NET_RAW'];
-      const what = ['localhost/busybox', 'sleep', '100000'];
-      await host.must('podman', ['run', '--detach', ...where, ...what]);
+      const flags = ['--name', name, '--network', network.name, '--cap-add', 'NET_RAW'];
+      const imageAndCommand = ['localhost/busybox', 'sleep', '100000'];
+      await host.must('podman', ['run', '--detach', ...flags, ...imageAndCommand]);
     },
     exec: (name, command) => host.run('podman', ['exec', name, 'busybox', ...command]),
     async remove(name) {

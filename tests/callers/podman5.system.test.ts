@@ -4,11 +4,15 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { createCleanup } from '../support/cleanup.ts';
 import { requires } from '../support/requires.ts';
 import { until } from '../support/until.ts';
-import { debian13 } from './debian13.ts';
+import { debian13Needs } from './debian13.ts';
 import { createPodmanHosts, type PodmanHost, page, startAgent } from './podmanHost.ts';
-import { needed } from './setting.ts';
+import { commonBinaries } from './setting.ts';
 
-const needs = { ...debian13, netns: true, binaries: [...needed, ...debian13.binaries] };
+const needs = {
+  ...debian13Needs,
+  netns: true,
+  binaries: [...commonBinaries, ...debian13Needs.binaries],
+};
 
 /** Containers that start at once on each host. */
 const each = 6;

@@ -7,12 +7,12 @@ import type { Cleanup } from '../support/cleanup.ts';
 import { createLan, ip, type Lan } from '../support/namespaces.ts';
 import { createPrivateHost, type PrivateHost } from '../support/privateHost.ts';
 import { formCluster } from '../support/processCluster.ts';
-import type { Ran } from '../support/run.ts';
+import type { RunResult } from '../support/run.ts';
 import { createHome, createNode, hedgerow, type TestNode } from '../support/testNode.ts';
 import { debian13Root } from './debian13.ts';
-import { openPage, type Page, poolsOn } from './docPage.ts';
+import { openPage, type Page, poolSpecsOnPage } from './docPage.ts';
 import { preparePodman } from './podman.ts';
-import { type Held, layRootfs } from './setting.ts';
+import { createRootfs, type ListedAddress } from './setting.ts';
 
 /** docs/reference/podman.md. */
 export const page: Page = openPage('reference/podman.md');
@@ -24,11 +24,11 @@ export interface PodmanHost {
   /** Runs, or ran last. */
   agent: AgentProcess;
   /** Runs a shell script. Rejects if it fails. */
-  type(script: string): Promise<Ran>;
+  type(script: string): Promise<RunResult>;
   /** Runs `podman`, and resolves whatever its exit code. */
-  podman(...args: readonly string[]): Promise<Ran>;
+  podman(...args: readonly string[]): Promise<RunResult>;
   /** What is held there; its agent must run. */
-  held(): Promise<readonly Held[]>;
+  held(): Promise<readonly ListedAddress[]>;
 }
 
 /**
@@ -41,15 +41,15 @@ export async function createPodmanHosts(
   const [home, lan, root] = [createHome(cleanup), await createLan(cleanup), await debian13Root()];
   const numbers = Array.from({ length: count }, (_, at) => at + 1);
   const hosts = await Promise.all(numbers.map((at) => createHost(cleanup, lan, home, root, at)));
-  await formCluster(hosts, poolsOn(page), startAgent, 'at once');
+  await formCluster(hosts, poolSpecsOnPage(page), startAgent, 'at once');
   await Promise.all(hosts.map(install));
   return hosts;
 }
 
 /** Resolves when it is ready. */
-export async function startAgent(made: PodmanHost): Promise<void> {
-  made.agent = made.node.start('--routes', 'host-gw');
-  await made.agent.untilReady();
+export async function startAgent(podmanHost: PodmanHost): Promise<void> {
+  podmanHost.agent = podmanHost.node.start('--routes', 'host-gw');
+  await podmanHost.agent.untilReady();
 }
 
 async function createHost(
@@ -60,26 +60,32 @@ async function createHost(
   at: number,
 ): Promise<PodmanHost> {
   const name = `p${at}`;
-  const on = await lan.addHost(name, `192.0.2.${at}`);
-  await ip(on, ['address', 'add', `fd00:2::${at}/64`, 'dev', 'eth0', 'nodad']);
+  const lanHost = await lan.addHost(name, `192.0.2.${at}`);
+  await ip(lanHost, ['address', 'add', `fd00:2::${at}/64`, 'dev', 'eth0', 'nodad']);
   const runDir = join(home, name, 'run');
   mkdirSync(runDir, { recursive: true, mode: 0o755 });
-  const host = await createPrivateHost(cleanup, runDir, { on, name, root });
-  const node = await createNode(cleanup, home, name, host.enter, `/ip4/${on.address}/tcp/4710`);
+  const host = await createPrivateHost(cleanup, runDir, { on: lanHost, name, root });
+  const node = await createNode(
+    cleanup,
+    home,
+    name,
+    host.enter,
+    `/ip4/${lanHost.address}/tcp/4710`,
+  );
   // The last one: certificates that this machine has and that one lacks.
   const env = { PATH: `${dirname(hedgerow)}:/usr/sbin:/usr/bin`, NODE_EXTRA_CA_CERTS: '' };
-  const made: PodmanHost = {
+  const podmanHost: PodmanHost = {
     ...{ host, node, agent: undefined as never },
     type: (script) => host.must('sh', ['-e', '-c', script], { env, timeoutMs: 300_000 }),
     podman: (...args) => host.run('podman', args, { env, timeoutMs: 300_000 }),
-    held: () => made.agent.ask('/v1/addresses'),
+    held: () => podmanHost.agent.ask('/v1/addresses'),
   };
-  return made;
+  return podmanHost;
 }
 
 async function install({ host, type }: PodmanHost): Promise<void> {
   await type(page.after('the rest. From a checkout:'));
-  const rootfs = await layRootfs(host);
+  const rootfs = await createRootfs(host);
   await host.must('chroot', [rootfs, '/bin/busybox', '--install', '-s', '/bin']);
   await preparePodman(host, rootfs, 'overlay');
 }

@@ -26,7 +26,7 @@ interface Container {
 }
 
 /** What happened in a run. */
-export interface Tally {
+export interface MigrationStats {
   readonly source: 'host-local' | 'whereabouts';
   readonly nodes: number;
   started: number;
@@ -38,21 +38,21 @@ export interface Tally {
 
 interface Run extends OldCluster {
   readonly random: Random;
-  readonly tally: Tally;
+  readonly tally: MigrationStats;
   /** By address: from the end of its ADD to the start of its DEL. */
   readonly live: Map<string, Container>;
   readonly log: string[];
 }
 
 /** Even seeds migrate from host-local, odd ones from whereabouts. */
-export async function migrateRandomly(seed: number, maxNodes = 5): Promise<Tally> {
+export async function migrateRandomly(seed: number, maxNodes = 5): Promise<MigrationStats> {
   const cleanup = createCleanup();
   const random = new Random(seed);
   const source = seed % 2 === 0 ? 'host-local' : 'whereabouts';
   const nodes = 2 + random.below(maxNodes - 1);
   const log: string[] = [];
   try {
-    const tally: Tally = { source, nodes, started: 0, kills: 0, undos: 0, repeats: 0 };
+    const tally: MigrationStats = { source, nodes, started: 0, kills: 0, undos: 0, repeats: 0 };
     const run = {
       ...(await createOldCluster(cleanup, nodes)),
       random,
@@ -65,8 +65,8 @@ export async function migrateRandomly(seed: number, maxNodes = 5): Promise<Tally
     await finish(run);
     return tally;
   } catch (error) {
-    const what = `seed ${seed}, ${nodes} nodes from ${source}`;
-    throw new Error(`${what}: ${(error as Error).message}\n${log.join('\n')}`, { cause: error });
+    const label = `seed ${seed}, ${nodes} nodes from ${source}`;
+    throw new Error(`${label}: ${(error as Error).message}\n${log.join('\n')}`, { cause: error });
   } finally {
     await cleanup.run();
   }
@@ -98,9 +98,14 @@ async function start(run: Run, machine: Machine): Promise<boolean> {
     throw new Error(
       `${address} is live twice: ${id} on ${machine.name}, ${other.id} on ${other.machine.name}`,
     );
-  const rival = run.machines.find((each) => mayAllocate(each, address));
-  if (rival !== undefined && textOf(machine.host.outside(`/run/${id}.json`)).includes('hedgerow'))
-    throw new Error(`${id} got ${address} from Hedgerow, and ${rival.name} may still allocate it`);
+  const oldAllocatorHost = run.machines.find((each) => mayAllocate(each, address));
+  if (
+    oldAllocatorHost !== undefined &&
+    readOrEmpty(machine.host.outside(`/run/${id}.json`)).includes('hedgerow')
+  )
+    throw new Error(
+      `${id} got ${address} from Hedgerow, and ${oldAllocatorHost.name} may still allocate it`,
+    );
   run.live.set(address, { machine, id });
   run.tally.started += 1;
   return true;
@@ -108,7 +113,7 @@ async function start(run: Run, machine: Machine): Promise<boolean> {
 
 /** True while the machine's file names an old allocator whose range contains the address. */
 function mayAllocate({ host }: Machine, address: string): boolean {
-  const { type, subnet, range } = JSON.parse(textOf(host.outside(conf))).plugins[0].ipam;
+  const { type, subnet, range } = JSON.parse(readOrEmpty(host.outside(conf))).plugins[0].ipam;
   return (
     type !== 'hedgerow-ipam' && contains(prefixOf(subnet ?? range), must(parseAddress(address)))
   );
@@ -120,10 +125,10 @@ async function stop(run: Run, address: string, { machine, id }: Container): Prom
   await machine.remove(conf, id);
   // whereabouts' reconciler removes the entries of pods that ended without a DEL to it.
   const entry = join(run.store, address.replace(/.*\./, ''));
-  if (textOf(entry).startsWith(`${id} `)) rmSync(entry, { force: true });
+  if (readOrEmpty(entry).startsWith(`${id} `)) rmSync(entry, { force: true });
 }
 
-function textOf(path: string): string {
+function readOrEmpty(path: string): string {
   try {
     return readFileSync(path, 'utf8');
   } catch {
@@ -137,8 +142,8 @@ async function withChurn(run: Run, work: (isOver: () => boolean) => Promise<void
   const churn = async (machine: Machine, random: Random): Promise<void> => {
     while (!isOver) {
       const own = [...run.live].filter(([, each]) => each.machine === machine);
-      const ending = own[random.below(maxContainers)];
-      await (ending === undefined ? start(run, machine) : stop(run, ...ending));
+      const toStop = own[random.below(maxContainers)];
+      await (toStop === undefined ? start(run, machine) : stop(run, ...toStop));
       await sleep(random.below(400));
     }
   };
@@ -155,14 +160,14 @@ async function withChurn(run: Run, work: (isOver: () => boolean) => Promise<void
 /** Takes the next step of a random machine until all have imported, so interrupted imports of several machines overlap. */
 async function migrateAll(run: Run, hasFailed: () => boolean): Promise<void> {
   const { random, machines } = run;
-  const todo = machines.map((machine) => ({ machine, steps: stepsOf(random) }));
+  const todo = machines.map((machine) => ({ machine, steps: drawSteps(random) }));
   while (todo.length > 0) {
     if (hasFailed()) return;
     const at = random.below(todo.length);
     const { machine, steps } = todo[at] as (typeof todo)[number];
     const step = steps.shift();
     if (step === undefined) todo.splice(at, 1);
-    else await (step.isKilled ? runKilled : runWhole)(run, machine, step.isUndo);
+    else await (step.isKilled ? runAndKill : runToCompletion)(run, machine, step.isUndo);
     const isImported = step !== undefined && steps.length === 0;
     if (isImported && todo.some((other) => other.steps.length > 0)) await fill(run, machine);
   }
@@ -172,13 +177,13 @@ async function migrateAll(run: Run, hasFailed: () => boolean): Promise<void> {
     for (const machine of machines) {
       if ((await machine.migration())?.members[0]?.stage !== 'importing') continue;
       run.tally.repeats += 1;
-      await runWhole(run, machine, false);
+      await runToCompletion(run, machine, false);
     }
     const members = (await first.migration())?.members;
     if (members?.every(({ stage }) => stage === 'imported')) return true;
     throw new Error(JSON.stringify(members));
   });
-  await mustType(run, first, 'hedgerow migration end default');
+  await mustRunScript(run, first, 'hedgerow migration end default');
 }
 
 /** Starts containers on an imported machine until it has no address left or exceeds its old subnet, then ends them. */
@@ -190,7 +195,7 @@ async function fill(run: Run, machine: Machine): Promise<void> {
 }
 
 /** Up to three interrupted or reverted attempts, then an import that runs to its end. */
-function stepsOf(random: Random): { isUndo: boolean; isKilled: boolean }[] {
+function drawSteps(random: Random): { isUndo: boolean; isKilled: boolean }[] {
   const attempts = Array.from({ length: random.below(4) }, (_, at) => ({
     isUndo: at > 0 && random.chance(0.5),
     isKilled: random.chance(0.6),
@@ -198,25 +203,25 @@ function stepsOf(random: Random): { isUndo: boolean; isKilled: boolean }[] {
   return [...attempts, { isUndo: false, isKilled: false }];
 }
 
-function commandOf(run: Run, { host }: Machine, isUndo: boolean): string {
+function prepareImportCommand(run: Run, { host }: Machine, isUndo: boolean): string {
   const { source } = run.tally;
   writeFileSync(host.outside('/run/ippools.json'), run.ipPools(sharedRange));
   const data = source === 'whereabouts' ? '--ippools /run/ippools.json' : '';
   return `exec hedgerow import ${source} --conf ${conf} ${data} --yes ${isUndo ? '--undo' : ''}`;
 }
 
-async function mustType(run: Run, machine: Machine, script: string): Promise<void> {
+async function mustRunScript(run: Run, machine: Machine, script: string): Promise<void> {
   const { code, stdout, stderr } = await machine.type(script);
   run.log.push(`${machine.name}: ${script}\n${stdout}${stderr}`);
   if (code !== 0) throw new Error(`"${script}" failed on ${machine.name}: ${stderr}`);
 }
 
 /** Only a pod that started after the IPPools were saved may stop an import. The operator then saves them again. */
-async function runWhole(run: Run, machine: Machine, isUndo: boolean): Promise<void> {
+async function runToCompletion(run: Run, machine: Machine, isUndo: boolean): Promise<void> {
   run.tally.undos += Number(isUndo);
   for (;;) {
     try {
-      return await mustType(run, machine, commandOf(run, machine, isUndo));
+      return await mustRunScript(run, machine, prepareImportCommand(run, machine, isUndo));
     } catch (error) {
       if (!(error as Error).message.includes('ippools.json does not list it')) throw error;
     }
@@ -224,17 +229,17 @@ async function runWhole(run: Run, machine: Machine, isUndo: boolean): Promise<vo
 }
 
 /** Kills the command shortly after one of its effects shows, so that every stage is hit on a machine of any speed. */
-async function runKilled(run: Run, machine: Machine, isUndo: boolean): Promise<void> {
+async function runAndKill(run: Run, machine: Machine, isUndo: boolean): Promise<void> {
   const { host } = machine;
-  const boot = `/run/hedgerow/${textOf('/proc/sys/kernel/random/boot_id').trim()}`;
-  const listed = (path: string): string =>
+  const boot = `/run/hedgerow/${readOrEmpty('/proc/sys/kernel/random/boot_id').trim()}`;
+  const listDirectory = (path: string): string =>
     existsSync(host.outside(path)) ? readdirSync(host.outside(path)).join() : '';
   const effects = {
     start: () => performance.now(),
-    fence: () => textOf(host.outside(`${boot}/pools/default/pool.json`)),
-    copy: () => listed('/etc/cni/net.d'),
-    switch: () => textOf(host.outside(conf)),
-    claim: () => listed(`${boot}/attachments/old`),
+    fence: () => readOrEmpty(host.outside(`${boot}/pools/default/pool.json`)),
+    copy: () => listDirectory('/etc/cni/net.d'),
+    switch: () => readOrEmpty(host.outside(conf)),
+    claim: () => listDirectory(`${boot}/attachments/old`),
   };
   const [name, observe] = shuffled(Object.entries(effects), run.random)[0] as [
     string,
@@ -242,7 +247,7 @@ async function runKilled(run: Run, machine: Machine, isUndo: boolean): Promise<v
   ];
   const delayMs = run.random.below(name === 'start' ? 2_500 : 30);
   const before = observe();
-  const { ended, kill } = machine.begin(commandOf(run, machine, isUndo));
+  const { ended, kill } = machine.begin(prepareImportCommand(run, machine, isUndo));
   let hasEnded = false;
   void ended.then(() => {
     hasEnded = true;
@@ -250,8 +255,8 @@ async function runKilled(run: Run, machine: Machine, isUndo: boolean): Promise<v
   while (!hasEnded && observe() === before) await sleep(2);
   await sleep(delayMs);
   run.tally.kills += Number(!hasEnded);
-  const how = hasEnded ? 'ran to its end' : `killed ${delayMs} ms after "${name}"`;
-  run.log.push(`${machine.name}: ${isUndo ? 'undo' : 'import'} ${how}`);
+  const outcome = hasEnded ? 'ran to its end' : `killed ${delayMs} ms after "${name}"`;
+  run.log.push(`${machine.name}: ${isUndo ? 'undo' : 'import'} ${outcome}`);
   kill();
   await ended;
 }
@@ -264,7 +269,7 @@ async function finish(run: Run): Promise<void> {
       for (let [started, failed] = [0, 0]; started < 3; ) {
         if (await start(run, machine)) started += 1;
         else if (++failed > 10) {
-          await mustType(run, machine, 'hedgerow status; hedgerow map');
+          await mustRunScript(run, machine, 'hedgerow status; hedgerow map');
           throw new Error(`${machine.name} allocates nothing after the end`);
         }
       }

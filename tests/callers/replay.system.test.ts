@@ -5,25 +5,25 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { type Cleanup, createCleanup } from '../support/cleanup.ts';
 import type { CniAnswer } from '../support/cni.ts';
 import { requires } from '../support/requires.ts';
-import { letPass } from '../support/timePasses.ts';
-import { expectNothingHeld, startAgain, unique } from './contract.ts';
+import { simulateHours } from '../support/timePasses.ts';
+import { expectNoAllocations, restartAgent, uniqueName } from './contract.ts';
 import { type Call, createLibcni } from './libcni.ts';
 import { pageNetwork } from './page.ts';
-import { createSetting, heldBy, needed, type Setting } from './setting.ts';
+import { type CallerSetup, commonBinaries, createCallerSetup, listAllocations } from './setting.ts';
 
-const binaries = [...needed, 'ptp'];
+const binaries = [...commonBinaries, 'ptp'];
 
 describe.skipIf(requires({ root: true, netns: true, binaries }))('replayed CNI calls', () => {
   let cleanup: Cleanup;
-  let setting: Setting;
+  let setting: CallerSetup;
   beforeAll(async () => {
     cleanup = createCleanup();
-    setting = await createSetting(cleanup);
+    setting = await createCallerSetup(cleanup);
   });
   afterAll(() => cleanup.run());
 
   async function namespace(): Promise<string> {
-    const name = unique('replay');
+    const name = uniqueName('replay');
     await setting.host.must('ip', ['netns', 'add', name]);
     return `/run/netns/${name}`;
   }
@@ -31,9 +31,9 @@ describe.skipIf(requires({ root: true, netns: true, binaries }))('replayed CNI c
   /** Makes the calls an hour after the agent died. */
   async function withoutAgent(calls: () => Promise<void>): Promise<void> {
     await setting.agent.kill();
-    letPass(1, setting.node.place.runDir);
+    simulateHours(1, setting.node.place.runDir);
     await calls();
-    await startAgain(setting);
+    await restartAgent(setting);
   }
 
   // pkg/ocihook/ocihook.go of nerdctl 2.
@@ -60,7 +60,7 @@ describe.skipIf(requires({ root: true, netns: true, binaries }))('replayed CNI c
     await start(first);
     await withoutAgent(() => start(second));
     for (const call of [first, second]) must(await nerdctl.del(call));
-    await expectNothingHeld(setting);
+    await expectNoAllocations(setting);
   });
 
   // pkg/ocicni/ocicni.go, which CRI-O uses: it asks for the state of pods by CHECK, and stops each twice.
@@ -71,7 +71,7 @@ describe.skipIf(requires({ root: true, netns: true, binaries }))('replayed CNI c
     const args = { IgnoreUnknown: '1', ...pod, K8S_POD_INFRA_CONTAINER_ID: id };
     const call = { id, netns: await namespace(), args };
     must(await crio.add(call));
-    expect(await heldBy(setting)).toMatchObject([
+    expect(await listAllocations(setting)).toMatchObject([
       { pod: 'default/web-1' },
       { pod: 'default/web-1' },
     ]);
@@ -79,7 +79,7 @@ describe.skipIf(requires({ root: true, netns: true, binaries }))('replayed CNI c
       must(await crio.check(call));
       for (const _ of ['once', 'again']) must(await crio.del(call));
     });
-    await expectNothingHeld(setting);
+    await expectNoAllocations(setting);
   });
 });
 

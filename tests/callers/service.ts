@@ -19,9 +19,15 @@ export function startService(
   env: Readonly<Record<string, string>>,
 ): Service {
   const [command = '', ...enter] = host.enter;
-  const logged = ['sh', '-c', 'exec "$@" >>"$0" 2>&1', `${host.scratch}/${name}.log`, ...service];
-  const all = { ...process.env, ...env };
-  const child = spawn(command, [...enter, ...logged], { stdio: 'ignore', env: all });
+  const loggingCommand = [
+    'sh',
+    '-c',
+    'exec "$@" >>"$0" 2>&1',
+    `${host.scratch}/${name}.log`,
+    ...service,
+  ];
+  const fullEnv = { ...process.env, ...env };
+  const child = spawn(command, [...enter, ...loggingCommand], { stdio: 'ignore', env: fullEnv });
   const closed = new Promise((resolve) => child.once('close', resolve));
   const kill = async (): Promise<void> => {
     child.kill('SIGKILL');

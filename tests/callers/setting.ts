@@ -9,14 +9,14 @@ import type { Cleanup } from '../support/cleanup.ts';
 import { debianPluginDir } from '../support/cni.ts';
 import { createPrivateHost, type PrivateHost } from '../support/privateHost.ts';
 import { createHome, createNode, type TestNode } from '../support/testNode.ts';
-import { unitRights } from '../support/unitRights.ts';
+import { unitCapabilities } from '../support/unitRights.ts';
 import { pagePools } from './page.ts';
 
 /** Where the tests install plugins, and where runtimes look for them unless told otherwise. */
 export const pluginDir = '/opt/cni/bin';
 
 /** A node on a private host. */
-export interface Setting {
+export interface CallerSetup {
   readonly host: PrivateHost;
   readonly node: TestNode;
   /** The agent that runs, or ran last. */
@@ -26,7 +26,7 @@ export interface Setting {
 }
 
 /** One address that `hedgerow addr ls` lists. */
-export interface Held {
+export interface ListedAddress {
   readonly address: string;
   readonly pool: string;
   readonly network: string;
@@ -34,16 +34,16 @@ export interface Held {
 }
 
 /** Makes the host, installs the plugins and starts the agent. Needs root. */
-export async function createSetting(cleanup: Cleanup): Promise<Setting> {
+export async function createCallerSetup(cleanup: Cleanup): Promise<CallerSetup> {
   const home = createHome(cleanup);
   const runDir = join(home, 'a', 'run');
   mkdirSync(runDir, { recursive: true });
   const host = await createPrivateHost(cleanup, runDir);
   await installPlugins(host);
-  const node = await createNode(cleanup, home, 'a', [...host.enter, ...unitRights()]);
+  const node = await createNode(cleanup, home, 'a', [...host.enter, ...unitCapabilities()]);
   await node.init(...pagePools());
   const agent = node.start();
-  const rootfs = await layRootfs(host);
+  const rootfs = await createRootfs(host);
   await agent.untilReady();
   return { host, node, agent, rootfs };
 }
@@ -56,7 +56,7 @@ export async function installPlugins(host: PrivateHost): Promise<void> {
 }
 
 /** What containers consist of: busybox, and nothing else. */
-export async function layRootfs(host: PrivateHost): Promise<string> {
+export async function createRootfs(host: PrivateHost): Promise<string> {
   const rootfs = `${host.scratch}/rootfs`;
   await host.must('sh', ['-c', ROOTFS, 'rootfs', rootfs]);
   return rootfs;
@@ -74,9 +74,9 @@ chroot "$1" /bin/busybox true || {
 `;
 
 /** Programs that every one of these tests needs. */
-export const needed: readonly string[] = ['ip', 'nsenter', 'setpriv', 'unshare', 'busybox'];
+export const commonBinaries: readonly string[] = ['ip', 'nsenter', 'setpriv', 'unshare', 'busybox'];
 
 /** What the node holds; its agent must run. */
-export function heldBy({ node }: Setting): Promise<readonly Held[]> {
+export function listAllocations({ node }: CallerSetup): Promise<readonly ListedAddress[]> {
   return node.json('addr', 'ls');
 }

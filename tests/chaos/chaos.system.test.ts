@@ -5,7 +5,7 @@ import { createCleanup } from '../support/cleanup.ts';
 import { requires } from '../support/requires.ts';
 import { sample } from '../support/sample.ts';
 import { createCluster } from './cluster.ts';
-import { keepEvidence } from './evidence.ts';
+import { saveDiagnostics } from './evidence.ts';
 import { allFaults, commonFaults } from './faults.ts';
 import { needs, runChaos } from './run.ts';
 
@@ -28,7 +28,7 @@ describe.skipIf(requires(needs))(`five agents under faults, with CHAOS_SEED=${se
       try {
         await runChaos(cluster, { seed, ...plan });
       } catch (error) {
-        process.stderr.write(await keepEvidence(cluster));
+        process.stderr.write(await saveDiagnostics(cluster));
         throw error;
       } finally {
         process.stderr.write(`${cluster.timeline.join('\n')}\n`);

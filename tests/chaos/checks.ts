@@ -1,6 +1,6 @@
 // What must be possible after faults, tried with real containers. The ledger checks for duplicates throughout.
 
-import { type Cluster, settle, together } from './cluster.ts';
+import { awaitAll, type Cluster, untilNoProblems } from './cluster.ts';
 import type { Container } from './ledger.ts';
 import type { Machine } from './machine.ts';
 import { pools, probePool } from './pools.ts';
@@ -15,7 +15,7 @@ export async function checkService(cluster: Cluster): Promise<void> {
   );
   for (const [at, { runtime, probe }] of probes.entries()) {
     const next = probes[(at + 1) % probes.length]?.probe as Container;
-    await settle(cluster, 'containers do not reach each other', async () =>
+    await untilNoProblems(cluster, 'containers do not reach each other', async () =>
       (await runtime.pings(probe, next)) ? [] : [`${probe.id} to ${next.id} at ${next.address}`],
     );
   }
@@ -24,7 +24,7 @@ export async function checkService(cluster: Cluster): Promise<void> {
 
 async function startProbe(cluster: Cluster, { name, runtime }: Machine): Promise<Container> {
   let probe: Container | undefined;
-  await settle(cluster, `${name} starts no container`, async () => {
+  await untilNoProblems(cluster, `${name} starts no container`, async () => {
     probe = await runtime.start(probePool.name);
     return probe === undefined ? [runtime.refusal] : [];
   });
@@ -41,11 +41,11 @@ export async function checkEveryAddress(cluster: Cluster): Promise<void> {
   const fill = async (machine: Machine, pool: string): Promise<void> => {
     if ((await machine.runtime.start(pool)) !== undefined) await fill(machine, pool);
   };
-  await settle(cluster, 'no container can get these addresses', async () => {
+  await untilNoProblems(cluster, 'no container can get these addresses', async () => {
     const fills = [...cluster.machines].flatMap((machine) =>
       pools.map(({ name }) => fill(machine, name)),
     );
-    await together(cluster, fills);
+    await awaitAll(cluster, fills);
     return [...expected].filter((address) => !live.has(address));
   });
   const reserved = [...live.keys()].filter((address) => !expected.has(address));

@@ -10,7 +10,7 @@ import { createMachine, type Machine, type Site } from './machine.ts';
 import { pools } from './pools.ts';
 
 const size = 5;
-const onDemand = 'cooldown=1s,low-free=1,high-free=4';
+const poolProperties = 'cooldown=1s,low-free=1,high-free=4';
 
 export interface Cluster extends Site {
   readonly machines: Set<Machine>;
@@ -46,12 +46,12 @@ export async function createCluster(cleanup: Cleanup): Promise<Cluster> {
 export async function addMachines(cluster: Cluster): Promise<void> {
   const { machines, lost } = cluster;
   if (machines.size === 0) await addMachine(cluster, await createMachine(cluster, 1));
-  const fresh: Machine[] = [];
+  const newMachines: Machine[] = [];
   for (let count = machines.size; count < size; count++)
-    fresh.push(await createMachine(cluster, lost.size + count + 1));
-  await together(
+    newMachines.push(await createMachine(cluster, lost.size + count + 1));
+  await awaitAll(
     cluster,
-    fresh.map((machine) => addMachine(cluster, machine)),
+    newMachines.map((machine) => addMachine(cluster, machine)),
   );
 }
 
@@ -62,7 +62,7 @@ async function addMachine(cluster: Cluster, machine: Machine): Promise<void> {
   const [sponsor] = cluster.machines;
   cluster.machines.add(machine);
   if (sponsor === undefined) {
-    await node.init(...pools.map(({ name, spec }) => `${name}=${spec},${onDemand}`), key);
+    await node.init(...pools.map(({ name, spec }) => `${name}=${spec},${poolProperties}`), key);
   } else {
     const { member } = await node.json<{ member: string }>('key');
     const args = ['token', 'create', '--role', 'operator', '--for', member, key];
@@ -74,7 +74,7 @@ async function addMachine(cluster: Cluster, machine: Machine): Promise<void> {
 }
 
 /** Waits for all tasks, so that none outlives the run, and then throws the run's first failure. */
-export async function together(
+export async function awaitAll(
   { failure }: Pick<Cluster, 'failure'>,
   tasks: readonly Promise<unknown>[],
 ): Promise<void> {
@@ -83,7 +83,7 @@ export async function together(
 }
 
 /** Repeats `attempt` until it returns no problem. Unlike `until`, it ends at an exception, and at a failure in the background. */
-export async function settle(
+export async function untilNoProblems(
   cluster: Cluster,
   failure: string,
   attempt: () => Promise<readonly string[]>,

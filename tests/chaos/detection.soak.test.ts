@@ -6,12 +6,12 @@ import { ip } from '../support/namespaces.ts';
 import { requires } from '../support/requires.ts';
 import { until } from '../support/until.ts';
 import { createCluster } from './cluster.ts';
-import type { Strike } from './faults.ts';
+import type { FaultContext } from './faults.ts';
 import { probePool } from './pools.ts';
 import { needs, runChaos } from './run.ts';
 
 /** The operator takes a machine for dead whose containers still run, and skips the hold-down. */
-async function mistakenForget({ cluster, victim, second }: Strike): Promise<void> {
+async function mistakenForget({ cluster, victim, second }: FaultContext): Promise<void> {
   await until('a container runs', () => victim.runtime.start(probePool.name));
   await victim.agent.kill();
   await until('it is forgotten', () => second.node.json('forget', victim.name, '--now', '--yes'));
@@ -20,14 +20,14 @@ async function mistakenForget({ cluster, victim, second }: Strike): Promise<void
 }
 
 /** No printed command repairs a cable. */
-async function brokenCable({ cluster, victim }: Strike): Promise<void> {
+async function brokenCable({ cluster, victim }: FaultContext): Promise<void> {
   await ip(victim.network, ['link', 'set', 'eth0', 'down']);
   await until('it notices', async () => (await victim.agent.status()).recovery);
   cluster.patienceMs = 5_000;
 }
 
 /** An address stays allocated, although no container of the run has it. */
-async function leak({ cluster, victim }: Strike): Promise<void> {
+async function leak({ cluster, victim }: FaultContext): Promise<void> {
   cluster.ledger.remove(
     await until('a container runs', () => victim.runtime.start(probePool.name)),
   );

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import type { Cluster } from './cluster.ts';
 
 /** Saves all logs and each node's status. Returns the folder's name and the statuses as text, for a CI log. */
-export async function keepEvidence({ home, machines }: Cluster): Promise<string> {
+export async function saveDiagnostics({ home, machines }: Cluster): Promise<string> {
   const folder = mkdtempSync(join(tmpdir(), 'hedgerow-chaos-'));
   for (const log of globSync('*.log', { cwd: home }))
     copyFileSync(join(home, log), join(folder, log));

@@ -4,13 +4,13 @@
 import { rmSync } from 'node:fs';
 import type { Random } from '@hedgerow/core/testing';
 import { mustRun } from '../support/run.ts';
-import { fillUp } from '../support/smallDisk.ts';
+import { fillDisk } from '../support/smallDisk.ts';
 import { until } from '../support/until.ts';
-import { type Cluster, settle } from './cluster.ts';
+import { type Cluster, untilNoProblems } from './cluster.ts';
 import type { Machine } from './machine.ts';
 
 /** One occurrence of a fault. */
-export interface Strike {
+export interface FaultContext {
   readonly cluster: Cluster;
   readonly random: Random;
   readonly victim: Machine;
@@ -23,18 +23,20 @@ export interface Strike {
 }
 
 /** Resolves when the fault is over. */
-export type Fault = (strike: Strike) => Promise<void>;
+export type Fault = (context: FaultContext) => Promise<void>;
 
 /** Cuts one or two machines off, silently or with resets. Both sides filter, because a reboot clears a firewall. */
-async function partition({ cluster, random, victim, second, outage }: Strike): Promise<void> {
+async function partition({ cluster, random, victim, second, outage }: FaultContext): Promise<void> {
   const all = [...cluster.machines];
   const minority = random.chance(0.5) ? [victim] : [victim, second];
   const verdict = random.chance(0.5) ? 'drop' : 'reject with tcp reset';
   const nft = ({ network }: Machine, input: string): Promise<unknown> =>
     mustRun('ip', ['netns', 'exec', network.name, 'nft', '-f', '-'], { input: `${input}\n` });
   for (const machine of all) {
-    const beyond = all.filter((other) => minority.includes(other) !== minority.includes(machine));
-    const addresses = beyond.map(({ network }) => network.address).join();
+    const otherSide = all.filter(
+      (other) => minority.includes(other) !== minority.includes(machine),
+    );
+    const addresses = otherSide.map(({ network }) => network.address).join();
     const chain = (hook: string, field: string): string =>
       `chain ${hook} { type filter hook ${hook} priority 0; ip ${field} { ${addresses} } ${verdict}; }\n`;
     await nft(machine, `table ip cut { ${chain('input', 'saddr')} ${chain('output', 'daddr')} }`);
@@ -44,7 +46,7 @@ async function partition({ cluster, random, victim, second, outage }: Strike): P
   for (const machine of all) await nft(machine, 'table ip cut {}\ndelete table ip cut');
 }
 
-async function kill({ victim, outage }: Strike): Promise<void> {
+async function kill({ victim, outage }: FaultContext): Promise<void> {
   await victim.agent.kill();
   await outage();
   victim.startAgent();
@@ -55,26 +57,26 @@ async function agentPid({ agent }: Machine): Promise<number> {
   return Number((await mustRun('ps', ['-o', 'pid=', '--ppid', `${agent.pid}`])).stdout);
 }
 
-async function pause({ victim, outage }: Strike): Promise<void> {
+async function pause({ victim, outage }: FaultContext): Promise<void> {
   const pid = await agentPid(victim);
   process.kill(pid, 'SIGSTOP');
   await outage();
   for (const each of [pid, victim.agent.pid]) process.kill(each, 'SIGCONT');
 }
 
-async function reboot({ random, victim, outage }: Strike): Promise<void> {
+async function reboot({ random, victim, outage }: FaultContext): Promise<void> {
   await victim.powerOff();
   if (random.chance(0.5)) await outage();
   await victim.powerOn();
 }
 
 /** The agent restarts first: SQLite's write-ahead log needs no new space once it has its full length, and a clean stop removes it. */
-async function fullDisk({ cluster, victim, outage }: Strike): Promise<void> {
+async function fullDisk({ cluster, victim, outage }: FaultContext): Promise<void> {
   process.kill(await agentPid(victim), 'SIGTERM');
   await victim.agent.ended;
   victim.startAgent();
   await until(`${victim.name} answers`, () => victim.agent.status());
-  const ballast = fillUp(victim.node.place.stateDir);
+  const ballast = fillDisk(victim.node.place.stateDir);
   await outage();
   const { alarms } = await until(`${victim.name} answers`, () => victim.agent.status());
   cluster.note(`alarms of ${victim.name}: ${alarms.map(({ code }) => code)}`);
@@ -82,21 +84,21 @@ async function fullDisk({ cluster, victim, outage }: Strike): Promise<void> {
 }
 
 /** The operator forgets the machine, and a new one joins. */
-async function loseOne({ cluster, victim }: Strike): Promise<void> {
+async function loseOne({ cluster, victim }: FaultContext): Promise<void> {
   await victim.powerOff();
   cluster.machines.delete(victim);
   cluster.lost.add(victim.id);
 }
 
 /** The others lose their quorum, so the operator must force-forget. */
-async function loseTwo(strike: Strike): Promise<void> {
-  await Promise.all([loseOne(strike), loseOne({ ...strike, victim: strike.second })]);
+async function loseTwo(context: FaultContext): Promise<void> {
+  await Promise.all([loseOne(context), loseOne({ ...context, victim: context.second })]);
 }
 
-async function rotateKey({ cluster, victim, afterwards }: Strike): Promise<void> {
+async function rotateKey({ cluster, victim, afterwards }: FaultContext): Promise<void> {
   await victim.node.json('key', 'rotate');
   afterwards(() =>
-    settle(cluster, 'the key rotation does not end', async () => {
+    untilNoProblems(cluster, 'the key rotation does not end', async () => {
       const { code, stderr } = await victim.node.cli('key', 'rotate', '--end');
       return code === 0 ? [] : [stderr];
     }),

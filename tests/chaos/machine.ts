@@ -4,7 +4,7 @@ import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import type { AgentProcess } from '../support/agentProcess.ts';
 import type { Cleanup } from '../support/cleanup.ts';
-import { timing } from '../support/hostCluster.ts';
+import { shortTimerFlags } from '../support/hostCluster.ts';
 import { mountLossyDisk } from '../support/lossyDisk.ts';
 import { type Host, ip, type Lan } from '../support/namespaces.ts';
 import { createPrivateHost } from '../support/privateHost.ts';
@@ -13,7 +13,7 @@ import type { Ledger } from './ledger.ts';
 import { Runtime } from './runtime.ts';
 
 /** `--forget-after` is longer than any outage of a run, because forgetting a running node may duplicate addresses. */
-const features: readonly string[] = [
+const featureFlags: readonly string[] = [
   ...['--routes', 'host-gw', '--preserve-source', 'on', '--forget-after', '10m'],
   ...['--probe-addresses', 'on', '--hold-down-probe', 'on'],
   ...['--checkpoint-entries', '40', '--checkpoint-interval', '15s'],
@@ -64,7 +64,7 @@ export async function createMachine(site: Site, number: number): Promise<Machine
     host.enter,
     `/ip4/${network.address}/tcp/4710`,
   );
-  const own = ['--zone', `z${number % 3}`, '--offline-blocks', `${1 - (number % 2)}`];
+  const machineFlags = ['--zone', `z${number % 3}`, '--offline-blocks', `${1 - (number % 2)}`];
   const machine: Machine = {
     name,
     network,
@@ -75,7 +75,7 @@ export async function createMachine(site: Site, number: number): Promise<Machine
     isOn: false,
     busy: Promise.resolve(),
     startAgent() {
-      machine.agent = node.start(...timing, ...features, ...own);
+      machine.agent = node.start(...shortTimerFlags, ...featureFlags, ...machineFlags);
       void machine.agent.ended.then((code) => {
         if (code !== null && code !== 0)
           site.failure.abort(new Error(`the agent of ${name} exited with ${code}`));

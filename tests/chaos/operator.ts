@@ -4,19 +4,19 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { AgentStatus } from '../support/agentProcess.ts';
 import { run } from '../support/run.ts';
 import { thisBuild } from '../support/testNode.ts';
-import { type Cluster, settle } from './cluster.ts';
+import { type Cluster, untilNoProblems } from './cluster.ts';
 import type { Machine } from './machine.ts';
 
 /** Follows the recovery steps until every node is ready, has no alarm, and reaches all members and guardians. */
 export function recover(cluster: Cluster): Promise<void> {
-  return settle(cluster, 'the recovery steps do not restore service', async () => {
+  return untilNoProblems(cluster, 'the recovery steps do not restore service', async () => {
     const statuses = new Map<Machine, AgentStatus>();
     for (const machine of cluster.machines) {
       const status = await machine.agent.status().catch(() => undefined);
       if (status === undefined) return [`${machine.name} does not answer`];
       statuses.set(machine, status);
     }
-    await takeStep(cluster, statuses);
+    await runRecoveryStep(cluster, statuses);
     return [...statuses].flatMap(([{ name }, status]) =>
       problemsOf(cluster, status).map((problem) => `${name} ${problem}`),
     );
@@ -25,20 +25,20 @@ export function recover(cluster: Cluster): Promise<void> {
 
 function problemsOf({ lost }: Cluster, status: AgentStatus): readonly string[] {
   const { state, alarms, guardians, peers, recovery = [] } = status;
-  const missed = peers.filter(({ member, connected, gone }) =>
+  const missingPeers = peers.filter(({ member, connected, gone }) =>
     lost.has(member) ? !gone : !connected,
   );
   return [
     ...(state === 'ready' ? [] : [`is ${state}`]),
     ...(guardians.reachable === guardians.members.length ? [] : ['misses a guardian']),
-    ...missed.map(({ name }) => `misses ${name}`),
+    ...missingPeers.map(({ name }) => `misses ${name}`),
     ...alarms.map(({ message }) => `has the alarm "${message}"`),
     ...recovery.map(({ action }) => `advises ${action}`),
   ];
 }
 
 /** Takes one step that names only lost machines. The steps say to check from other machines first, so all must agree who is off. */
-async function takeStep(
+async function runRecoveryStep(
   cluster: Cluster,
   statuses: ReadonlyMap<Machine, AgentStatus>,
 ): Promise<void> {
@@ -50,13 +50,17 @@ async function takeStep(
       ({ members, commands }) => commands.length > 0 && members.length > 0 && members.every(isLost),
     );
     if (step === undefined) continue;
-    for (const command of step.commands) await type(cluster, machine, command);
+    for (const command of step.commands) await runAdvisedCommand(cluster, machine, command);
     return;
   }
 }
 
 /** A command may fail, as when guardians cannot tell yet whether a member runs. The node then prints it again. */
-async function type(cluster: Cluster, { name, node }: Machine, command: string): Promise<void> {
+async function runAdvisedCommand(
+  cluster: Cluster,
+  { name, node }: Machine,
+  command: string,
+): Promise<void> {
   const { stdout } = await node.cli('status', '--verbose');
   if (!stdout.includes(`${command}\n`)) return;
   const [, ...args] = command

@@ -7,7 +7,7 @@ import { untilGuardedByAllOthers } from '../support/hostCluster.ts';
 import type { Needs } from '../support/requires.ts';
 import { shuffled } from '../support/shuffled.ts';
 import { checkEveryAddress, checkService } from './checks.ts';
-import { addMachines, type Cluster, together } from './cluster.ts';
+import { addMachines, awaitAll, type Cluster } from './cluster.ts';
 import type { Fault } from './faults.ts';
 import type { Machine } from './machine.ts';
 import { recover } from './operator.ts';
@@ -27,7 +27,7 @@ interface Plan {
 }
 
 /** Three heartbeats, after which a guardian counts as lost. */
-const shortestOutageMs = 3_000;
+const minOutageMs = 3_000;
 
 /** Strikes with each fault once per pass, two at a time. Rejects when a check fails. */
 export async function runChaos(
@@ -35,10 +35,11 @@ export async function runChaos(
   { seed, faults, passes = 1, longestOutageMs = 12_000 }: Plan,
 ): Promise<void> {
   const random = new Random(seed);
-  await complete(cluster);
+  await replenishCluster(cluster);
   for (let pass = 0; pass < passes; pass++) {
-    const left = shuffled(faults, random);
-    while (left.length > 0) await round(cluster, left.splice(0, 2), random, longestOutageMs);
+    const remaining = shuffled(faults, random);
+    while (remaining.length > 0)
+      await runRound(cluster, remaining.splice(0, 2), random, longestOutageMs);
   }
   await checkEveryAddress(cluster);
   await recover(cluster);
@@ -46,12 +47,12 @@ export async function runChaos(
 }
 
 /** Brings the cluster to five machines that guard each other. */
-async function complete(cluster: Cluster): Promise<void> {
+async function replenishCluster(cluster: Cluster): Promise<void> {
   await addMachines(cluster);
   await untilGuardedByAllOthers([...cluster.machines]);
 }
 
-async function round(
+async function runRound(
   cluster: Cluster,
   faults: readonly Fault[],
   random: Random,
@@ -59,26 +60,26 @@ async function round(
 ): Promise<void> {
   const victims = shuffled([...cluster.machines], random);
   const steps: (() => Promise<void>)[] = [];
-  const strike = async (fault: Fault): Promise<void> => {
+  const injectFault = async (fault: Fault): Promise<void> => {
     const [victim, second] = victims.splice(0, 2) as [Machine, Machine];
-    const own = new Random(random.bits());
-    await sleep(own.below(3_000));
+    const faultRandom = new Random(random.bits());
+    await sleep(faultRandom.below(3_000));
     cluster.note(`${fault.name} strikes ${victim.name}`);
     await fault({
       cluster,
-      random: own,
+      random: faultRandom,
       victim,
       second,
-      outage: () => sleep(shortestOutageMs + own.below(longestOutageMs - shortestOutageMs)),
+      outage: () => sleep(minOutageMs + faultRandom.below(longestOutageMs - minOutageMs)),
       afterwards: (step) => steps.push(step),
     });
     cluster.note(`${fault.name} is over`);
   };
   await underLoad(cluster, random.bits(), async () => {
-    await together(cluster, faults.map(strike));
+    await awaitAll(cluster, faults.map(injectFault));
     await recover(cluster);
     for (const step of steps) await step();
-    await complete(cluster);
+    await replenishCluster(cluster);
     await checkService(cluster);
     cluster.note(`in service; containers: ${JSON.stringify(cluster.ledger.counts)}`);
   });

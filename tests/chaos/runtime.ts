@@ -6,7 +6,7 @@ import type { PrivateHost } from '../support/privateHost.ts';
 import { hedgerowIpam } from '../support/testNode.ts';
 import type { Container, Ledger } from './ledger.ts';
 
-const tryAgainLater = 11;
+const tryAgainLaterCode = 11;
 
 export class Runtime {
   /** Why the last ADD was refused. */
@@ -75,7 +75,7 @@ export class Runtime {
     { id, name, pool }: Omit<Container, 'address'>,
   ): Promise<CniAnswer> {
     const ipam = { type: 'hedgerow-ipam', pools: [pool], stickyName: name, waitMs: 2_000 };
-    const called = await callCni({
+    const reply = await callCni({
       plugin: `${debianPluginDir}/ptp`,
       path: dirname(hedgerowIpam),
       verb,
@@ -84,7 +84,7 @@ export class Runtime {
       config: { cniVersion: '1.0.0', name: pool, type: 'ptp', ipam },
       prefix: this.#host.enter,
     });
-    if (called.ok || (verb === 'ADD' && called.answer?.code === tryAgainLater)) return called;
-    throw new Error(`${verb} of ${id} failed: ${JSON.stringify(called.answer)} ${called.stderr}`);
+    if (reply.ok || (verb === 'ADD' && reply.answer?.code === tryAgainLaterCode)) return reply;
+    throw new Error(`${verb} of ${id} failed: ${JSON.stringify(reply.answer)} ${reply.stderr}`);
   }
 }

@@ -7,7 +7,7 @@ import type { Machine } from './machine.ts';
 import { busyPools, type Pool } from './pools.ts';
 
 /** So few that a name often returns on another machine. */
-const names = 12;
+const podNameCount = 12;
 
 /** Keeps the present machines busy during `work`. The pauses grow, so that a slow host does not get ever more to do. */
 export async function underLoad(
@@ -44,9 +44,11 @@ function burst(
 ): Promise<unknown>[] {
   const pool = (busyPools[random.below(busyPools.length)] as Pool).name;
   if (random.chance(0.35)) {
-    const ending = ledger.on(name).filter((each) => each.pool === pool && random.chance(0.85));
-    return ending.map((container) => runtime.stop(container));
+    const toStop = ledger.on(name).filter((each) => each.pool === pool && random.chance(0.85));
+    return toStop.map((container) => runtime.stop(container));
   }
   const count = 1 + random.below(pool === 'default' ? 6 : 2);
-  return Array.from({ length: count }, () => runtime.start(pool, `pod${random.below(names)}`));
+  return Array.from({ length: count }, () =>
+    runtime.start(pool, `pod${random.below(podNameCount)}`),
+  );
 }

@@ -10,7 +10,7 @@ import {
   createRunDirectory,
   type RunDirectory,
 } from '../../packages/node-agent/src/rundir/runDirectory.ts';
-import { memory } from './places.ts';
+import { memoryDir } from './places.ts';
 import { bootId } from './runDirectory.ts';
 
 export const pool = {
@@ -38,17 +38,17 @@ export interface AgentSide {
 }
 
 export function createAgentSide(): AgentSide {
-  const base = mkdtempSync(join(memory, 'hedgerow-side-'));
+  const base = mkdtempSync(join(memoryDir, 'hedgerow-side-'));
   const root = join(base, 'run');
   mkdirSync(root, { mode: 0o755 });
   const place = runPlace(root, bootId);
   if (place === undefined) throw new Error('no boot id');
   const notes = new Map<string, string>();
   const events: string[] = [];
-  let running: RunDirectory | undefined;
+  let runDirectory: RunDirectory | undefined;
   const stop = (): void => {
-    running?.stop();
-    running = undefined;
+    runDirectory?.stop();
+    runDirectory = undefined;
   };
   return {
     root,
@@ -58,7 +58,7 @@ export function createAgentSide(): AgentSide {
       return events.splice(0);
     },
     start(boot = bootId) {
-      const made = createRunDirectory({
+      const created = createRunDirectory({
         runDir: root,
         bootId: boot,
         files: nodeFiles,
@@ -71,14 +71,14 @@ export function createAgentSide(): AgentSide {
         pollMs: 3_600_000,
         collectsLeaks: false,
       });
-      if (!made.ok) throw new Error(made.error.message);
-      running = made.value;
-      running.setReadiness({ ready: true, confirmed: true, reasons: [], pools: {} });
+      if (!created.ok) throw new Error(created.error.message);
+      runDirectory = created.value;
+      runDirectory.setReadiness({ ready: true, confirmed: true, reasons: [], pools: {} });
     },
-    publish: () => running?.publish(block),
-    poll: () => running?.poll(),
+    publish: () => runDirectory?.publish(block),
+    poll: () => runDirectory?.poll(),
     stop,
-    remains: () => remainsOf(place),
+    remains: () => listLeftovers(place),
     remove() {
       stop();
       rmSync(base, { recursive: true, force: true });
@@ -101,7 +101,7 @@ function noteStore(storedNotes: Map<string, string>): NoteStore {
   };
 }
 
-function remainsOf(place: RunPlace): readonly string[] {
+function listLeftovers(place: RunPlace): readonly string[] {
   const attachments = listAttachments(nodeFiles, place);
   if (typeof attachments === 'string') return [];
   return [

@@ -6,7 +6,7 @@ import { readFileSync, statSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { requires } from '../support/requires.ts';
-import { addressesOf, callSync, plugin, type Ran } from './callPlugin.ts';
+import { addressesOf, callSync, type PluginResult, plugin } from './callPlugin.ts';
 import { makeRunDirectory, type RunDirectory } from './runDirectory.ts';
 
 const emulator = 'qemu-aarch64-static';
@@ -26,7 +26,7 @@ describe.skipIf(requires({ binaries }))('the arm64 plugin', () => {
   }, 1_800_000);
   afterAll(() => run?.remove());
 
-  function call(verb: string, id: string, more: object = {}): Ran {
+  function call(verb: string, id: string, more: object = {}): PluginResult {
     const ipam = { type: 'hedgerow-ipam', runDir: run.root, waitMs: 0, pools: ['four', 'six'] };
     const input = JSON.stringify({ cniVersion: '1.1.0', name: 'pods', ipam, ...more });
     return callSync({ verb, id, input, program, wrapper: [emulator] });

@@ -8,7 +8,7 @@ import { attach } from '@hedgerow/core/claims';
 import type { PublishedPool, RunDirectory } from './runDirectory.ts';
 
 /** Attaches a container to the network `pods` and returns its address of each pool. */
-export function attachHere(
+export function attachInProcess(
   { place }: Pick<RunDirectory, 'place'>,
   pools: readonly PublishedPool[],
   containerId: string,

@@ -14,8 +14,8 @@ import {
   removeDrained,
   sweep,
 } from '@hedgerow/core/claims';
-import { attachHere } from './attachHere.ts';
-import { callSync, type PluginCall, type Ran } from './callPlugin.ts';
+import { attachInProcess } from './attachHere.ts';
+import { callSync, type PluginCall, type PluginResult } from './callPlugin.ts';
 import { ids, type NodeEvent } from './nodeEvent.ts';
 import { createOracle, type Oracle } from './oracle.ts';
 import { makeRunDirectory, type PublishedPool, type RunDirectory } from './runDirectory.ts';
@@ -30,21 +30,21 @@ const pools: readonly PublishedPool[] = [
   },
   { name: 'six', prefix: 'fd00::/64', blockLength: 125, blocks: ['fd00::8/125'] },
 ];
-const lengths: ReadonlyMap<boolean, number> = new Map([
+const prefixLengthByIsIpv6: ReadonlyMap<boolean, number> = new Map([
   [false, 16],
   [true, 64],
 ]);
 
 export interface Node {
   readonly oracle: Oracle;
-  /** Does it in this process. Only for ADD, `lose` and `drain`. */
+  /** Does it in this process. Only for ADD, `lose` and `closeFirstBlock`. */
   prepare(event: NodeEvent): void;
   /** What the plugin is to be called with; takes note that the call begins. Only for calls of the plugin. */
   begin(event: NodeEvent): PluginCall;
   /** True when the container holds an address of each pool. */
   hasAll(id: string): boolean;
   /** Does it from beginning to end. */
-  call(event: NodeEvent): Ran | undefined;
+  call(event: NodeEvent): PluginResult | undefined;
   /** Undoes everything and sweeps; what is left over then. */
   repair(): readonly string[];
   remove(): void;
@@ -55,28 +55,28 @@ export function createNode(base: string): Node {
   const run = makeRunDirectory(pools, { base });
   const oracle = createOracle(run);
   const begin = (event: NodeEvent): PluginCall => {
-    if (event === 'GC') makeOld(run, oracle.adding());
-    if (event === 'late GC') makeOld(run, new Set());
+    if (event === 'GC') backdateClaims(run, oracle.adding());
+    if (event === 'late GC') backdateClaims(run, new Set());
     oracle.begins(event);
-    return callOf(run, event, oracle.live());
+    return buildCall(run, event, oracle.live());
   };
   return {
     oracle,
     begin,
     prepare(event) {
       const [verb, id = ''] = event.split(' ');
-      if (verb === 'ADD') oracle.keep(id, attachHere(run, pools, id).map(formatAddress));
+      if (verb === 'ADD') oracle.keep(id, attachInProcess(run, pools, id).map(formatAddress));
       else if (verb === 'lose') oracle.lose(id);
-      else drain(run);
+      else closeFirstBlock(run);
     },
     call(event) {
       if (event === 'sweep') sweep(nodeFiles, run.place, { wallMs: Date.now() });
-      else if (event === 'drain') drain(run);
+      else if (event === 'drain') closeFirstBlock(run);
       else if (event === 'withdraw') withdraw(run);
       else {
-        const ran = callSync(begin(event));
-        oracle.ended(event, ran);
-        return ran;
+        const result = callSync(begin(event));
+        oracle.ended(event, result);
+        return result;
       }
       return undefined;
     },
@@ -88,23 +88,23 @@ export function createNode(base: string): Node {
       for (const containerId of ids)
         detach(nodeFiles, run.place, { network: 'pods', containerId, ifname: 'eth0' });
       sweep(nodeFiles, run.place, { wallMs: Date.now() });
-      return run.remains().map((left) => `left over: ${left}`);
+      return run.remains().map((leftover) => `left over: ${leftover}`);
     },
     remove: () => run.remove(),
   };
 }
 
-function drain({ place }: RunDirectory): void {
+function closeFirstBlock({ place }: RunDirectory): void {
   drainBlock(nodeFiles, place, 'default', prefixOf(firstBlock));
 }
 
 /** The agent takes the block out as soon as it is empty, now or never. */
 function withdraw(run: RunDirectory): void {
-  drain(run);
+  closeFirstBlock(run);
   removeDrained(nodeFiles, run.place, 'default', prefixOf(firstBlock));
 }
 
-function callOf(
+function buildCall(
   run: RunDirectory,
   event: NodeEvent,
   live: ReadonlyMap<string, readonly string[]>,
@@ -112,7 +112,7 @@ function callOf(
   const [verb = '', id = ''] = event === 'late GC' ? ['GC'] : event.split(' ');
   const ipam = { type: 'hedgerow-ipam', runDir: run.root, waitMs: 0, pools: ['default', 'six'] };
   const ips = (live.get(id) ?? []).map((address) => ({
-    address: `${address}/${lengths.get(address.includes(':'))}`,
+    address: `${address}/${prefixLengthByIsIpv6.get(address.includes(':'))}`,
   }));
   const input = JSON.stringify({
     cniVersion: '1.1.0',
@@ -128,12 +128,13 @@ function callOf(
 }
 
 /** Lets every claim but those of some look two minutes old, so that GC takes it. */
-function makeOld({ place }: RunDirectory, but: ReadonlySet<string>): void {
-  const then = Date.now() / 1000 - 120;
+function backdateClaims({ place }: RunDirectory, exceptIds: ReadonlySet<string>): void {
+  const pastSeconds = Date.now() / 1000 - 120;
   const network = join(place.boot, 'attachments', 'pods');
   for (const name of statSync(network, { throwIfNoEntry: false }) ? readdirSync(network) : []) {
-    if (but.has(name.replace(/:.*/, ''))) continue;
+    if (exceptIds.has(name.replace(/:.*/, ''))) continue;
     for (const claim of readdirSync(join(network, name)))
-      if (!claim.endsWith('.new')) lutimesSync(join(network, name, claim), then, then);
+      if (!claim.endsWith('.new'))
+        lutimesSync(join(network, name, claim), pastSeconds, pastSeconds);
   }
 }

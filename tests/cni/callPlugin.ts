@@ -10,7 +10,7 @@ export const plugin: string = fileURLToPath(
 );
 
 /** What a call gave. `status` is null when it was killed. */
-export interface Ran {
+export interface PluginResult {
   readonly status: number | null;
   readonly answer: Readonly<Record<string, unknown>> | undefined;
 }
@@ -33,16 +33,22 @@ export function envOf(verb: string, id: string): NodeJS.ProcessEnv {
 }
 
 /** Calls and waits for the end. */
-export function callSync({ verb, id, input, wrapper = [], program = plugin }: PluginCall): Ran {
+export function callSync({
+  verb,
+  id,
+  input,
+  wrapper = [],
+  program = plugin,
+}: PluginCall): PluginResult {
   const [file = program, ...args] = [...wrapper, program];
-  const ran = spawnSync(file, args, { env: envOf(verb, id), input, encoding: 'utf8' });
-  return { status: ran.status, answer: parse(ran.stdout) };
+  const result = spawnSync(file, args, { env: envOf(verb, id), input, encoding: 'utf8' });
+  return { status: result.status, answer: parse(result.stdout) };
 }
 
 /** Calls and gives the process, and its end. */
 export function start({ verb, id, input, wrapper = [], killMs }: PluginCall): {
   readonly child: ChildProcess;
-  readonly ended: Promise<Ran>;
+  readonly ended: Promise<PluginResult>;
 } {
   const [file = plugin, ...args] = [...wrapper, plugin];
   const child = spawn(file, args, { env: envOf(verb, id), stdio: ['pipe', 'pipe', 'ignore'] });
@@ -54,7 +60,7 @@ export function start({ verb, id, input, wrapper = [], killMs }: PluginCall): {
   child.stdin.on('error', () => undefined);
   child.stdin.end(input);
   const timer = killMs === undefined ? undefined : setTimeout(() => child.kill('SIGKILL'), killMs);
-  const ended = new Promise<Ran>((resolve) => {
+  const ended = new Promise<PluginResult>((resolve) => {
     child.on('close', (status) => {
       clearTimeout(timer);
       resolve({ status, answer: status === null ? undefined : parse(out) });
@@ -63,18 +69,18 @@ export function start({ verb, id, input, wrapper = [], killMs }: PluginCall): {
   return { child, ended };
 }
 
-function parse(out: string): Ran['answer'] {
+function parse(out: string): PluginResult['answer'] {
   return out.trim() === '' ? undefined : JSON.parse(out);
 }
 
 /** The addresses of an answer, without prefix length. */
-export function addressesOf({ answer }: Ran): readonly string[] {
+export function addressesOf({ answer }: PluginResult): readonly string[] {
   const ips = (answer?.['ips'] ?? []) as readonly { readonly address: string }[];
   return ips.map(({ address }) => address.replace(/\/.*/, ''));
 }
 
 /** System calls on files, all that change or read the run directory. */
-const calls = '%file,getdents64';
+const tracedSyscalls = '%file,getdents64';
 
 /** One file operation of a call: the `nth` call of that name. */
 export interface Operation {
@@ -83,8 +89,8 @@ export interface Operation {
 }
 
 /** The file operations of a call, in order, as it makes them undisturbed. */
-export function operationsOf(call: PluginCall, log: string): readonly Operation[] {
-  callSync({ ...call, wrapper: ['strace', '-qq', '-o', log, '-e', `trace=${calls}`] });
+export function traceOperations(call: PluginCall, log: string): readonly Operation[] {
+  callSync({ ...call, wrapper: ['strace', '-qq', '-o', log, '-e', `trace=${tracedSyscalls}`] });
   const counts = new Map<string, number>();
   return readFileSync(log, 'utf8')
     .split('\n')
@@ -98,7 +104,7 @@ export function operationsOf(call: PluginCall, log: string): readonly Operation[
 }
 
 /** strace that sends the signal when the operation begins: SIGKILL prevents it, SIGSTOP takes effect after it. */
-export function interrupter(
+export function straceInjector(
   { name, nth }: Operation,
   signal: 'SIGKILL' | 'SIGSTOP',
   log: string,
@@ -108,7 +114,10 @@ export function interrupter(
 }
 
 /** Resolves to the id of the traced process once strace logs that it has stopped, or to undefined if it exits first. */
-export async function stoppedBelow(child: ChildProcess, log: string): Promise<number | undefined> {
+export async function waitForStoppedPid(
+  child: ChildProcess,
+  log: string,
+): Promise<number | undefined> {
   while (child.exitCode === null && child.signalCode === null) {
     if (read(log).includes('--- stopped by SIGSTOP ---'))
       return Number.parseInt(read(`/proc/${child.pid}/task/${child.pid}/children`), 10);

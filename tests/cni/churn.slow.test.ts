@@ -6,7 +6,7 @@ import { formatAddress, prefixOf } from '@hedgerow/core/address';
 import { drainBlock, listEntries, ownerOf, removeDrained, sweep } from '@hedgerow/core/claims';
 import { expect, test } from 'vitest';
 import { requires } from '../support/requires.ts';
-import { addressesOf, plugin, type Ran, start } from './callPlugin.ts';
+import { addressesOf, type PluginResult, plugin, start } from './callPlugin.ts';
 import { makeRunDirectory, type RunDirectory } from './runDirectory.ts';
 
 const workers = 300;
@@ -81,7 +81,7 @@ async function work(
   }
 }
 
-function call(run: RunDirectory, verb: string, id: string, killMs?: number): Promise<Ran> {
+function call(run: RunDirectory, verb: string, id: string, killMs?: number): Promise<PluginResult> {
   const ipam = { type: 'hedgerow-ipam', runDir: run.root, waitMs: 0 };
   const input = JSON.stringify({ cniVersion: '1.0.0', name: 'pods', ipam });
   return start({ verb, id, input, ...(killMs === undefined ? {} : { killMs }) }).ended;

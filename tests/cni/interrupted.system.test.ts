@@ -5,8 +5,8 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { requires } from '../support/requires.ts';
 import { sample } from '../support/sample.ts';
 import { plugin } from './callPlugin.ts';
-import { casesOf, playAll, scenes } from './interrupt.ts';
-import { type Place, places } from './places.ts';
+import { casesOf, runCases, scenarios } from './interrupt.ts';
+import { fileSystems, type TempDirectory } from './places.ts';
 
 /**
  * Every n-th case runs. These steps are coprime to the number of actions that can follow an interruption,
@@ -16,20 +16,20 @@ const steps: Readonly<Record<string, number>> = { memory: 5, disk: 61, overlay: 
 
 const absent = requires({ binaries: [plugin, 'strace'], root: true, netns: true });
 
-describe.skipIf(absent).each(Object.keys(places))('run directory on %s', (name) => {
-  let place: Place;
+describe.skipIf(absent).each(Object.keys(fileSystems))('run directory on %s', (name) => {
+  let place: TempDirectory;
   beforeAll(async () => {
-    place = await (places[name] as () => Promise<Place>)();
+    place = await (fileSystems[name] as () => Promise<TempDirectory>)();
   });
   afterAll(() => place.remove());
 
-  test.each(sample(scenes, 3))(
+  test.each(sample(scenarios, 3))(
     'after $before, interrupting $event at a file operation breaks no invariant',
     async (scene) => {
       const step = steps[name] ?? 1;
       const cases = casesOf(place.path, scene).filter((_, at) => at % step === 0);
       expect(cases.length).toBeGreaterThan(3);
-      expect(await playAll(place.path, cases)).toEqual([]);
+      expect(await runCases(place.path, cases)).toEqual([]);
     },
   );
 });

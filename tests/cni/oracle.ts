@@ -3,7 +3,7 @@
 import { nodeFiles } from '@hedgerow/cni';
 import { formatAddress } from '@hedgerow/core/address';
 import { listEntries, ownerOf } from '@hedgerow/core/claims';
-import { addressesOf, type Ran } from './callPlugin.ts';
+import { addressesOf, type PluginResult } from './callPlugin.ts';
 import type { NodeEvent } from './nodeEvent.ts';
 import type { RunDirectory } from './runDirectory.ts';
 
@@ -14,7 +14,7 @@ export interface Oracle {
   lose(id: string): void;
   /** A call begins, which a DEL counts from. */
   begins(event: NodeEvent): void;
-  ended(event: NodeEvent, ran: Ran): void;
+  ended(event: NodeEvent, result: PluginResult): void;
   /** Two calls of it at once, which the specification forbids: it may lose what it was answered. */
   contest(id: string): void;
   isContested(id: string): boolean;
@@ -44,10 +44,10 @@ export function createOracle(run: RunDirectory): Oracle {
       live.delete(id);
       adding.delete(id);
     },
-    ended(event, ran) {
+    ended(event, result) {
       const [verb, id = ''] = event.split(' ');
       if (verb !== 'ADD') return;
-      if (ran.status === 0 && adding.has(id)) oracle.keep(id, addressesOf(ran));
+      if (result.status === 0 && adding.has(id)) oracle.keep(id, addressesOf(result));
       adding.delete(id);
     },
     contest(id) {
@@ -57,26 +57,27 @@ export function createOracle(run: RunDirectory): Oracle {
     isContested: (id) => contested.has(id),
     live: () => live,
     adding: () => adding,
-    wrongs: () => wrongs(run, live),
+    wrongs: () => findViolations(run, live),
   };
   return oracle;
 }
 
-function wrongs(run: RunDirectory, live: ReadonlyMap<string, readonly string[]>): string[] {
-  const held = new Map<string, string[]>();
+function findViolations(run: RunDirectory, live: ReadonlyMap<string, readonly string[]>): string[] {
+  const ownersByAddress = new Map<string, string[]>();
   for (const entry of listEntries(nodeFiles, run.place)) {
     const owner = ownerOf(nodeFiles, run.place, entry)?.containerId;
     if (owner === undefined) continue;
     const address = formatAddress(entry.address);
-    held.set(address, [...(held.get(address) ?? []), owner]);
+    ownersByAddress.set(address, [...(ownersByAddress.get(address) ?? []), owner]);
   }
-  const found = [...held].flatMap(([address, owners]) =>
+  const violations = [...ownersByAddress].flatMap(([address, owners]) =>
     owners.length > 1 ? [`${address} belongs to ${owners.join(' and ')}`] : [],
   );
   for (const [id, addresses] of live)
     for (const address of addresses)
-      if (!held.get(address)?.includes(id)) found.push(`${address} of ${id} was freed`);
+      if (!ownersByAddress.get(address)?.includes(id))
+        violations.push(`${address} of ${id} was freed`);
   const all = [...live.values()].flat();
-  if (new Set(all).size !== all.length) found.push(`answered twice: ${all.join(', ')}`);
-  return found;
+  if (new Set(all).size !== all.length) violations.push(`answered twice: ${all.join(', ')}`);
+  return violations;
 }

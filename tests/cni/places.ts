@@ -6,28 +6,28 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
 /** A directory on some file system, writable. */
-export interface Place {
+export interface TempDirectory {
   readonly path: string;
   remove(): Promise<void>;
 }
 
 /** Where files are in memory, if there is such a place. */
-export const memory: string = existsSync('/dev/shm') ? '/dev/shm' : tmpdir();
+export const memoryDir: string = existsSync('/dev/shm') ? '/dev/shm' : tmpdir();
 
-export const places: Readonly<Record<string, () => Promise<Place>>> = {
-  memory: async () => below(memory),
-  disk: async () => below('/var/tmp'),
-  overlay: overlay,
+export const fileSystems: Readonly<Record<string, () => Promise<TempDirectory>>> = {
+  memory: async () => createTempDirectory(memoryDir),
+  disk: async () => createTempDirectory('/var/tmp'),
+  overlay: mountOverlay,
 };
 
-function below(parent: string): Place {
+function createTempDirectory(parent: string): TempDirectory {
   const path = mkdtempSync(join(parent, 'hedgerow-place-'));
   return { path, remove: async () => rmSync(path, { recursive: true }) };
 }
 
 /** Mounted in a mount namespace of its own, and reached through the process that holds it. */
-async function overlay(): Promise<Place> {
-  const base = below(memory);
+async function mountOverlay(): Promise<TempDirectory> {
+  const base = createTempDirectory(memoryDir);
   const [lower, upper, work, merged] = ['lower', 'upper', 'work', 'merged'].map((name) => {
     const path = join(base.path, name);
     mkdirSync(path);

@@ -37,7 +37,7 @@ const pools = [
   },
 ];
 
-const goodEnv = {
+const defaultEnv = {
   CNI_COMMAND: 'ADD',
   CNI_CONTAINERID: 'c1',
   CNI_IFNAME: 'eth0',
@@ -57,16 +57,16 @@ export function call(
   env: Readonly<Record<string, string>> = {},
 ): CallOutcome {
   const text = typeof input === 'string' ? input : JSON.stringify(input);
-  const all = { ...goodEnv, ...env };
-  const set = Object.entries(all).filter(([, value]) => value !== 'unset');
-  const options = { env: Object.fromEntries(set), input: text, encoding: 'utf8' } as const;
+  const all = { ...defaultEnv, ...env };
+  const variables = Object.entries(all).filter(([, value]) => value !== 'unset');
+  const options = { env: Object.fromEntries(variables), input: text, encoding: 'utf8' } as const;
   const { status, stdout } = spawnSync(plugin, [], options);
   const answer = stdout === '' ? {} : JSON.parse(stdout);
   return { status, code: answer.code, words: `${answer.msg}: ${answer.details}` };
 }
 
 /** A network configuration for the run directory. */
-export function config(run: RunDirectory, more: object = {}, ipam: object = {}): object {
+export function config(run: RunDirectory, overrides: object = {}, ipam: object = {}): object {
   const all = { type: 'hedgerow-ipam', runDir: run.root, waitMs: 0, ...ipam };
-  return { cniVersion: '1.0.0', name: 'pods', ipam: all, ...more };
+  return { cniVersion: '1.0.0', name: 'pods', ipam: all, ...overrides };
 }

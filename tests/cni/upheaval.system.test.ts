@@ -9,24 +9,24 @@ import { afterAll, describe, expect, test } from 'vitest';
 import { requires } from '../support/requires.ts';
 import { sample } from '../support/sample.ts';
 import { type AgentSide, createAgentSide, pool } from './agentSide.ts';
-import { attachHere } from './attachHere.ts';
+import { attachInProcess } from './attachHere.ts';
 import {
   addressesOf,
   callSync,
-  interrupter,
   type Operation,
-  operationsOf,
   type PluginCall,
+  type PluginResult,
   plugin,
-  type Ran,
   start,
-  stoppedBelow,
+  straceInjector,
+  traceOperations,
+  waitForStoppedPid,
 } from './callPlugin.ts';
-import { memory } from './places.ts';
+import { memoryDir } from './places.ts';
 
 const verbs = ['ADD', 'DEL', 'CHECK', 'GC', 'STATUS'] as const;
 const signals = ['SIGKILL', 'SIGSTOP'] as const;
-const log = join(mkdtempSync(join(memory, 'hedgerow-strace-')), 'log');
+const log = join(mkdtempSync(join(memoryDir, 'hedgerow-strace-')), 'log');
 afterAll(() => rmSync(join(log, '..'), { recursive: true }));
 const held = [{ ...pool, blocks: [] }];
 const absent = requires({ binaries: [plugin, 'strace'], root: true });
@@ -48,8 +48,8 @@ async function interrupt(
   operation: Operation,
   signal: (typeof signals)[number],
   meanwhile: () => void,
-): Promise<Ran> {
-  const wrapper = interrupter(operation, signal, log);
+): Promise<PluginResult> {
+  const wrapper = straceInjector(operation, signal, log);
   rmSync(log, { force: true });
   const { child, ended } = start({ ...call, wrapper });
   if (signal === 'SIGKILL') {
@@ -58,7 +58,7 @@ async function interrupt(
     meanwhile();
     return ran;
   }
-  const pid = await stoppedBelow(child, log);
+  const pid = await waitForStoppedPid(child, log);
   meanwhile();
   if (pid === undefined) throw new Error(`${call.verb} did not stop at ${operation.name}`);
   process.kill(pid, 'SIGCONT');
@@ -79,11 +79,11 @@ describe.skipIf(absent).each(sample(verbs, 3))('with %s interrupted at each oper
       side.start();
       side.publish();
       expect(await side.told()).toContain('published');
-      attachHere({ place: side.place }, held, 'b');
+      attachInProcess({ place: side.place }, held, 'b');
       return side;
     };
     const first = await open();
-    const operations = operationsOf(callOf(first, verb, id), log);
+    const operations = traceOperations(callOf(first, verb, id), log);
     first.remove();
     expect(operations.length).toBeGreaterThan(8);
     for (const [at, operation] of operations.entries()) {
@@ -119,7 +119,7 @@ describe.skipIf(absent).each(sample(verbs, 3))('with %s interrupted at each oper
       expect(await side.told()).toContain('published');
       const place = runPlace(side.root, former);
       if (place === undefined) throw new Error('no boot id');
-      attachHere({ place }, held, id);
+      attachInProcess({ place }, held, id);
       side.stop();
       if (progress > 0) side.start();
       if (progress > 1) side.publish();
@@ -128,7 +128,7 @@ describe.skipIf(absent).each(sample(verbs, 3))('with %s interrupted at each oper
     };
     for (const progress of [0, 1, 2]) {
       const first = await open(progress);
-      const operations = operationsOf(callOf(first, verb, id), log);
+      const operations = traceOperations(callOf(first, verb, id), log);
       first.remove();
       for (const operation of operations) {
         const side = await open(progress);

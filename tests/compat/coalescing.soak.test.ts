@@ -7,7 +7,14 @@ import type { AgentOptions, MapReport } from '@hedgerow/node-agent';
 import { afterEach, describe, expect, it } from 'vitest';
 import { startAgent } from '../support/agentProcess.ts';
 import { createCleanup } from '../support/cleanup.ts';
-import { enter, found, quick, quickOptions, start, viewOf } from '../support/embedded.ts';
+import {
+  fastTuning,
+  foundAndStart,
+  joinAndStart,
+  quickOptions,
+  serializedView,
+  start,
+} from '../support/embedded.ts';
 import { releaseBuild } from '../support/releases.ts';
 import { requires } from '../support/requires.ts';
 import { mustRun } from '../support/run.ts';
@@ -28,9 +35,9 @@ describe.skipIf(requires({ release: '45f18412' }))('an heir', () => {
     const home = createHome(cleanup);
     const optionsOf = (name: string): AgentOptions => ({
       ...quickOptions(home, name),
-      tuning: { ...quick, heartbeatMs },
+      tuning: { ...fastTuning, heartbeatMs },
     });
-    const alder = await found(cleanup, optionsOf('alder'), 'default=10.9.0.0/20,block=28');
+    const alder = await foundAndStart(cleanup, optionsOf('alder'), 'default=10.9.0.0/20,block=28');
     const token = must(alder.createToken());
     const enterOld = async (name: string) => {
       const { stateDir, runDir = '' } = optionsOf(name);
@@ -53,11 +60,11 @@ describe.skipIf(requires({ release: '45f18412' }))('an heir', () => {
         (whole) => owned.filter((each) => covers(whole, each)).length > 2,
       );
     };
-    const owns = (member: string): boolean => viewOf(alder).includes(member);
+    const owns = (member: string): boolean => serializedView(alder).includes(member);
 
-    const birch = await enter(cleanup, optionsOf('birch'), token);
+    const birch = await joinAndStart(cleanup, optionsOf('birch'), token);
     await until('birch has space', async () => owns(birch.member));
-    const cedar = await enter(cleanup, optionsOf('cedar'), token);
+    const cedar = await joinAndStart(cleanup, optionsOf('cedar'), token);
     await until('cedar has space', async () => owns(cedar.member));
     const elm = await enterOld('elm');
     await until('all have four guardians', async () =>
@@ -80,7 +87,7 @@ describe.skipIf(requires({ release: '45f18412' }))('an heir', () => {
     await until('the old agent has the same view', async () => {
       const { stdout } = await mustRun(old.hedgerow, ['map', ...where(optionsOf('fir')), '--json']);
       const { pools } = JSON.parse(stdout) as MapReport;
-      return JSON.stringify(pools.map(({ pieces }) => pieces)) === viewOf(alder);
+      return JSON.stringify(pools.map(({ pieces }) => pieces)) === serializedView(alder);
     });
     expect([(await fir.status()).alarms, alder.status().alarms]).toEqual([[], []]);
   });

@@ -6,11 +6,11 @@ import { afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { startAgent } from '../support/agentProcess.ts';
 import { createCleanup } from '../support/cleanup.ts';
 import { addressOf, callCni } from '../support/cni.ts';
-import { found, quickOptions, start } from '../support/embedded.ts';
+import { foundAndStart, quickOptions, start } from '../support/embedded.ts';
 import { type ReleaseBuild, releaseBuild } from '../support/releases.ts';
 import { requires } from '../support/requires.ts';
 import { mustRun } from '../support/run.ts';
-import { createHome, networkOf } from '../support/testNode.ts';
+import { createHome, networkConfig } from '../support/testNode.ts';
 import { until } from '../support/until.ts';
 
 const pool = 'default';
@@ -25,10 +25,14 @@ describe.skipIf(requires({ release: '45f18412' }))('a migration with nodes of 0.
 
   it('fences the old plugin, grants the old agent no space, and continues after the upgrade', async () => {
     const home = createHome(cleanup);
-    const alder = await found(cleanup, quickOptions(home, 'alder'), `${pool}=10.226.0.0/16`);
+    const alder = await foundAndStart(
+      cleanup,
+      quickOptions(home, 'alder'),
+      `${pool}=10.226.0.0/16`,
+    );
     must(await alder.migrate({ pool, step: 'begin' }));
     must(await alder.migrate({ pool, step: 'imported', own: ['10.226.7.0/24'] }));
-    const config = networkOf(`${home}/alder/run`, { waitMs: 20_000 });
+    const config = networkConfig(`${home}/alder/run`, { waitMs: 20_000 });
     const added = await callCni({
       plugin: old.hedgerowIpam,
       verb: 'ADD',

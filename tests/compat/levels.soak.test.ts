@@ -9,12 +9,12 @@ import { loadAuthorityKey, signerOf } from '../../packages/node-agent/src/identi
 import { startAgent } from '../support/agentProcess.ts';
 import { createCleanup } from '../support/cleanup.ts';
 import { addressOf, callCni } from '../support/cni.ts';
-import { enter, found, quickOptions, start } from '../support/embedded.ts';
+import { foundAndStart, joinAndStart, quickOptions, start } from '../support/embedded.ts';
 import { freePort } from '../support/freePort.ts';
 import { type ReleaseBuild, releaseBuild } from '../support/releases.ts';
 import { requires } from '../support/requires.ts';
 import { mustRun, run } from '../support/run.ts';
-import { createHome, networkOf } from '../support/testNode.ts';
+import { createHome, networkConfig } from '../support/testNode.ts';
 import { until } from '../support/until.ts';
 
 const range = 'range=10.9.0.10-10.9.0.20';
@@ -39,7 +39,7 @@ describe.skipIf(requires({ release: '45f18412' }))('pool settings that 0.1.1 lac
   it('are refused until every member is known to be upgraded', async () => {
     const home = createHome(cleanup);
     const first = quickOptions(home, 'alder');
-    const alder = await found(cleanup, first, 'default=10.9.0.0/24,block=28');
+    const alder = await foundAndStart(cleanup, first, 'default=10.9.0.0/24,block=28');
     const authority = signerOf(must(loadAuthorityKey(join(first.stateDir, 'authority.key'))));
     const [{ member }, { network }] = [authority, alder];
     const disable = {
@@ -85,7 +85,7 @@ describe.skipIf(requires({ release: '45f18412' }))('pool settings that 0.1.1 lac
       const { stdout } = await mustRun(old.hedgerow, ['status', ...where(options), '--json']);
       return (JSON.parse(stdout) as Status).pools.some(({ name }) => name === 'small');
     });
-    const config = networkOf(runDir, { pool: 'small', waitMs: 20_000 });
+    const config = networkConfig(runDir, { pool: 'small', waitMs: 20_000 });
     const added = await callCni({
       plugin: old.hedgerowIpam,
       verb: 'ADD',
@@ -121,7 +121,11 @@ describe.skipIf(requires({ release: '45f18412' }))('pool settings that 0.1.1 lac
 
   it('keep 0.1.1 from joining a cluster that was created with one of them', async () => {
     const home = createHome(cleanup);
-    const alder = await found(cleanup, quickOptions(home, 'alder'), `default=10.9.0.0/24,${range}`);
+    const alder = await foundAndStart(
+      cleanup,
+      quickOptions(home, 'alder'),
+      `default=10.9.0.0/24,${range}`,
+    );
     await expectOldRefused(alder, quickOptions(home, 'birch'));
   });
 
@@ -143,7 +147,7 @@ describe.skipIf(requires({ release: '45f18412' }))('pool settings that 0.1.1 lac
     cleanup.add('the old agent', () => alder.kill());
     await alder.untilReady();
     const token = made.stdout.trim().split('\n').at(-1) ?? '';
-    const birch = await enter(cleanup, quickOptions(home, 'birch'), token);
+    const birch = await joinAndStart(cleanup, quickOptions(home, 'birch'), token);
     must(await birch.untilReady());
   });
 });

@@ -41,7 +41,7 @@ export async function runProcedure(
   const [folder, config] = [join(home, 'exports'), join(home, 'empty.yaml')];
   mkdirSync(folder);
   writeFileSync(config, '');
-  const printed = new Map<TestNode, string>();
+  const lastOutput = new Map<TestNode, string>();
   let token = '';
 
   async function shell(node: TestNode, line: string): Promise<void> {
@@ -58,7 +58,7 @@ export async function runProcedure(
       env,
       timeoutMs: 320_000,
     });
-    printed.set(node, stdout);
+    lastOutput.set(node, stdout);
     token = /^hedgerow\d+-\S+$/m.exec(stdout)?.[0] ?? token;
   }
 
@@ -74,12 +74,12 @@ export async function runProcedure(
   const steps = readSteps();
   if (steps.length !== 5) throw new Error(`The page has ${steps.length} steps, and this runs 5.`);
   for (const node of nodes) for (const step of steps.slice(0, 2)) await perform(node, step);
-  const meant: Readonly<Record<string, readonly TestNode[]>> = {
+  const nodesByTarget: Readonly<Record<string, readonly TestNode[]>> = {
     'every host': nodes,
     'one host': nodes.slice(0, 1),
     'every other host': nodes.slice(1),
   };
   for (const step of steps.slice(2))
-    for (const node of meant[step.on] ?? []) await perform(node, step);
-  return nodes.map((node) => printed.get(node) ?? '');
+    for (const node of nodesByTarget[step.on] ?? []) await perform(node, step);
+  return nodes.map((node) => lastOutput.get(node) ?? '');
 }

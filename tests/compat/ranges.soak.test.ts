@@ -7,7 +7,7 @@ import { addressOf, callCni } from '../support/cni.ts';
 import { type ReleaseBuild, releaseBuild } from '../support/releases.ts';
 import { requires } from '../support/requires.ts';
 import { mustRun } from '../support/run.ts';
-import { createHome, createNode, hedgerowIpam, networkOf } from '../support/testNode.ts';
+import { createHome, createNode, hedgerowIpam, networkConfig } from '../support/testNode.ts';
 import { until } from '../support/until.ts';
 
 describe.skipIf(requires({ release: '45f18412' }))('ranges with programs of 0.1.1', () => {
@@ -29,7 +29,7 @@ describe.skipIf(requires({ release: '45f18412' }))('ranges with programs of 0.1.
       'default=10.75.0.0/26,block=26,rest=0s,range=10.75.0.10-14,static=10.75.0.12,static=10.75.0.3',
     );
     await node.start().untilReady();
-    const config = networkOf(node.place.runDir, { waitMs: 0 });
+    const config = networkConfig(node.place.runDir, { waitMs: 0 });
     const fill = async (): Promise<readonly string[]> => {
       const added = await add(old.hedgerowIpam, config);
       return added.ok ? [addressOf(added), ...(await fill())] : [];
@@ -77,7 +77,7 @@ describe.skipIf(requires({ release: '45f18412' }))('ranges with programs of 0.1.
     await agent.untilReady();
     const keys = { exclude: ['10.75.0.2-10.75.0.5'], fallbackPools: { default: ['next'] } };
     const config = {
-      ...networkOf(place.runDir),
+      ...networkConfig(place.runDir),
       ipam: { type: 'hedgerow-ipam', runDir: place.runDir, ...keys },
     };
     expect(addressOf(await add(hedgerowIpam, config))).toBe('10.75.0.6');

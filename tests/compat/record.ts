@@ -27,13 +27,13 @@ import { packTree } from './storedTree.ts';
 
 const [release = ''] = process.argv.slice(2);
 /** 623671a has neither authorities nor pool properties. */
-const isFirst = release === '623671a';
+const isFirstRelease = release === '623671a';
 
 const pools = ['default=10.45.0.0/24,block=29', 'six=fd00:45::/116,block=124,subnet=block'];
 const paths = ['status', 'map', 'addresses', 'members', 'pools', 'tokens', 'authorities'];
 const agentFlags = ['--leak-collection', 'off', '--low-free', '2', '--high-free', '16'];
 /** So that the databases hold a checkpoint and pinned offline blocks. */
-const laterFlags = [
+const newerReleaseFlags = [
   '--checkpoint-entries=20',
   '--checkpoint-interval=1s',
   '--offline-blocks=1',
@@ -139,7 +139,7 @@ async function recordNameLogMessages({ tree }: ReleaseBuild): Promise<readonly s
 }
 
 /** The pools that an operator added, by the number of the container that uses one. */
-const laterPools: Readonly<Record<number, string>> = { 2: 'added', 3: 'lan' };
+const addedPoolByContainer: Readonly<Record<number, string>> = { 2: 'added', 3: 'lan' };
 
 /** Two pools at once, a pod's name, a sticky name, and an address in cooldown. */
 async function startContainers(
@@ -149,22 +149,22 @@ async function startContainers(
   const containers: RecordedContainer[] = [];
   for (let count = 0; count < 11; count++) {
     const id = `${place.name}-${count}`;
-    const single = (isFirst ? undefined : laterPools[count]) ?? 'default';
-    const wanted = count < 2 ? ['default', 'six'] : [single];
-    const ipam = { type: 'hedgerow-ipam', pools: wanted, runDir: place.runDir, waitMs: 30_000 };
+    const single = (isFirstRelease ? undefined : addedPoolByContainer[count]) ?? 'default';
+    const poolNames = count < 2 ? ['default', 'six'] : [single];
+    const ipam = { type: 'hedgerow-ipam', pools: poolNames, runDir: place.runDir, waitMs: 30_000 };
     const config = { cniVersion: '1.0.0', name: 'pods', ipam };
     const args = `IgnoreUnknown=1;K8S_POD_NAMESPACE=shop;K8S_POD_NAME=${id}`;
     const call = { plugin: build.hedgerowIpam, containerId: id, config, args };
     const added = await callCni({ ...call, verb: 'ADD' });
     addressOf(added);
     if (count === 5) await callCni({ ...call, verb: 'DEL' });
-    else containers.push({ id, pools: wanted, result: added.answer as never });
+    else containers.push({ id, pools: poolNames, result: added.answer as never });
   }
   return containers;
 }
 
 /** What an operator does that leaves signed entries and rows behind. */
-async function operate(first: TestNode, home: string, { hedgerow }: ReleaseBuild) {
+async function runOperatorCommands(first: TestNode, home: string, { hedgerow }: ReleaseBuild) {
   await first.json('pool', 'add', 'added=10.46.0.0/24,block=28,sticky=1h', '--yes');
   await first.json('pool', 'set', 'default', 'exclude=10.45.0.240/29');
   await first.json('pool', 'set', 'added', 'isolated=true');
@@ -196,11 +196,11 @@ async function allocateDurable(first: TestNode, second: TestNode): Promise<Recor
   return JSON.parse(stdout, (key, value) => (key === 'poolDefinitions' ? undefined : value));
 }
 
-async function answersOf(agent: AgentProcess): Promise<Record<string, unknown>> {
-  const queriedPaths = isFirst ? paths.slice(0, 3) : paths;
+async function fetchApiResponses(agent: AgentProcess): Promise<Record<string, unknown>> {
+  const queriedPaths = isFirstRelease ? paths.slice(0, 3) : paths;
   const answers = queriedPaths.map(async (name) => [`/v1/${name}`, await agent.ask(`/v1/${name}`)]);
   const find = '/v1/durable/find';
-  const shared = isFirst ? {} : { [find]: await agent.ask(find, { pools: ['shared'] }) };
+  const shared = isFirstRelease ? {} : { [find]: await agent.ask(find, { pools: ['shared'] }) };
   return { ...Object.fromEntries(await Promise.all(answers)), ...shared };
 }
 
@@ -212,7 +212,7 @@ async function startCluster(build: ReleaseBuild, home: string) {
     node.install(build);
     if (index === 0) token = await node.init(...pools, '--cluster=recorded');
     else await until(`${name} has joined`, () => node.json('join', token));
-    const agent = node.start(...agentFlags, ...(isFirst ? [] : laterFlags));
+    const agent = node.start(...agentFlags, ...(isFirstRelease ? [] : newerReleaseFlags));
     await agent.untilReady();
     nodes.push({ node, agent });
   }
@@ -227,25 +227,27 @@ async function record(): Promise<object> {
   const home = createHome(cleanup);
   const cluster = await startCluster(build, home);
   const first = cluster[0]?.node as TestNode;
-  const later = isFirst
+  const newerReleaseData = isFirstRelease
     ? {}
     : {
-        sealedAuthority: await operate(first, home, build),
+        sealedAuthority: await runOperatorCommands(first, home, build),
         direct: await recordMessages(build),
         nameLogMessages: await recordNameLogMessages(build),
         encrypted: await recordEncrypted(build, cleanup),
         notes: await recordNotes(build, createHome(cleanup)),
       };
-  const durable = isFirst ? undefined : await allocateDurable(first, cluster[1]?.node as TestNode);
+  const durable = isFirstRelease
+    ? undefined
+    : await allocateDurable(first, cluster[1]?.node as TestNode);
   const containers = await Promise.all(cluster.map(({ node }) => startContainers(build, node)));
-  for (const { agent } of isFirst ? [] : cluster)
+  for (const { agent } of isFirstRelease ? [] : cluster)
     await until('there are a checkpoint and pinned blocks', async () => {
       const { checkpoint, offline } = await agent.ask<Status>('/v1/status');
       return !!checkpoint?.id && !!offline?.pinned?.length;
     });
   const { token } = await first.json<{ token: string }>('token', 'create');
   const answers = await until('all have the same map', async () => {
-    const all = await Promise.all(cluster.map(({ agent }) => answersOf(agent)));
+    const all = await Promise.all(cluster.map(({ agent }) => fetchApiResponses(agent)));
     const maps = all.map((each) => JSON.stringify((each['/v1/map'] as { pools: unknown }).pools));
     return new Set(maps).size === 1 && all;
   });
@@ -261,7 +263,16 @@ async function record(): Promise<object> {
   }));
   const config = await recordConfig(build, home);
   const bootId = currentBootId();
-  return { release, recordedAtMs: Date.now(), bootId, token, config, ...later, durable, nodes };
+  return {
+    release,
+    recordedAtMs: Date.now(),
+    bootId,
+    token,
+    config,
+    ...newerReleaseData,
+    durable,
+    nodes,
+  };
 }
 
 const cleanup = createCleanup();

@@ -21,18 +21,18 @@ export type StoredTree = Readonly<Record<string, string>>;
 
 /** Reads a directory. */
 export function packTree(root: string, path = '.'): StoredTree {
-  const at = join(root, path);
-  const stat = lstatSync(at);
+  const fullPath = join(root, path);
+  const stat = lstatSync(fullPath);
   const mode = (stat.mode & 0o777).toString(8);
-  if (stat.isSymbolicLink()) return { [path]: `link ${readlinkSync(at)}` };
+  if (stat.isSymbolicLink()) return { [path]: `link ${readlinkSync(fullPath)}` };
   if (stat.isDirectory()) {
-    const below = readdirSync(at)
+    const children = readdirSync(fullPath)
       .sort()
       .map((name) => packTree(root, join(path, name)));
-    return Object.assign({ [path]: `dir ${mode}` }, ...below);
+    return Object.assign({ [path]: `dir ${mode}` }, ...children);
   }
   if (!stat.isFile()) return {};
-  const bytes = readFileSync(at);
+  const bytes = readFileSync(fullPath);
   const isText = /^[\n -~]*$/.test(bytes.toString('latin1'));
   const content = isText ? bytes.toString() : gzipSync(bytes, { level: 9 }).toString('base64');
   return { [path]: `${isText ? 'text' : 'gzip'} ${mode} ${content}` };
@@ -45,15 +45,15 @@ export function unpackTree(
   rewrite: (text: string) => string = (text) => text,
 ): void {
   for (const [path, entry] of Object.entries(tree)) {
-    const at = join(root, rewrite(path));
+    const fullPath = join(root, rewrite(path));
     if (entry.startsWith('link ')) {
-      symlinkSync(entry.slice('link '.length), at);
+      symlinkSync(entry.slice('link '.length), fullPath);
       continue;
     }
     const [, kind, mode = '', content = ''] = /^(\w+) (\d+) ?(.*)$/s.exec(entry) ?? [];
-    if (kind === 'dir') mkdirSync(at, { recursive: true });
-    else if (kind === 'text') writeFileSync(at, rewrite(content));
-    else writeFileSync(at, gunzipSync(Buffer.from(content, 'base64')));
-    chmodSync(at, Number.parseInt(mode, 8));
+    if (kind === 'dir') mkdirSync(fullPath, { recursive: true });
+    else if (kind === 'text') writeFileSync(fullPath, rewrite(content));
+    else writeFileSync(fullPath, gunzipSync(Buffer.from(content, 'base64')));
+    chmodSync(fullPath, Number.parseInt(mode, 8));
   }
 }

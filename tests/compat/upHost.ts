@@ -1,7 +1,7 @@
 // The host on which the files of `hedgerow up` are recorded and put back.
 
 import { dirname, join } from 'node:path';
-import { mustRun, type Ran } from '../support/run.ts';
+import { mustRun, type RunResult } from '../support/run.ts';
 
 /** Has a `StoredTree` of the root directory for each release whose `up` wrote other files than the one before. */
 export const upRecordingsDir: string = join(import.meta.dirname, 'upFiles');
@@ -10,7 +10,7 @@ export const upRecordingsDir: string = join(import.meta.dirname, 'upFiles');
 export const upFlags = '--yes --timeout 5m --skip docker,podman,nomad';
 
 /** Runs a Bash script on a new host that has this `hedgerow`. Rejects if a command fails. Needs root. */
-export function onUpHost(hedgerow: string, script: string): Promise<Ran> {
+export function onUpHost(hedgerow: string, script: string): Promise<RunResult> {
   const namespaces = ['--mount', '--net', '--pid', '--mount-proc', '--kill-child'];
   const host = ['bash', join(import.meta.dirname, 'upHost.sh'), dirname(hedgerow), script];
   return mustRun('unshare', [...namespaces, ...host], { timeoutMs: 500_000 });

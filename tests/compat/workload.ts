@@ -41,8 +41,8 @@ export class Workload {
   async start(node: TestNode, count: number): Promise<readonly Container[]> {
     const started: Container[] = [];
     while (started.length < count) {
-      const what = `${node.place.name} allocates address ${started.length + 1} of ${count}`;
-      started.push(await until(what, () => this.tryStart(node, 2000)));
+      const label = `${node.place.name} allocates address ${started.length + 1} of ${count}`;
+      started.push(await until(label, () => this.tryStart(node, 2000)));
     }
     return started;
   }
@@ -82,7 +82,7 @@ export class Workload {
   }
 
   async #exhaust(node: TestNode): Promise<void> {
-    for (let isLeft = true; isLeft; ) isLeft = (await this.tryStart(node, 500)) !== undefined;
+    for (let hasFree = true; hasFree; ) hasFree = (await this.tryStart(node, 500)) !== undefined;
   }
 
   /** The live addresses of a node, sorted. */

@@ -3,7 +3,7 @@
 import { expect } from './broken.ts';
 import { type Answer, callPlugin } from './callPlugin.ts';
 import type { Claims } from './claims.ts';
-import { brief, isObject, type JsonObject } from './json.ts';
+import { abbreviate, isObject, type JsonObject } from './json.ts';
 import type { Environment, Subject } from './subject.ts';
 
 export type Verb = 'ADD' | 'DEL' | 'CHECK' | 'GC' | 'STATUS' | 'VERSION';
@@ -41,7 +41,7 @@ export interface AddResult {
   readonly addresses: readonly string[];
 }
 
-export interface Bench {
+export interface Harness {
   readonly claims: Claims;
   /** Tested versions that the plugin lists, oldest first. */
   readonly versions: readonly string[];
@@ -61,12 +61,12 @@ export interface Bench {
   age(): void;
 }
 
-export function createBench(
+export function createHarness(
   subject: Subject,
   environment: Environment,
   listed: readonly string[],
   versions: readonly string[],
-): Bench {
+): Harness {
   const newest = versions.at(-1) ?? '';
   const { netns = '/run/netns/conformance' } = subject;
   const call = (verb: string, options: CallOptions = {}): Promise<Answer> =>
@@ -97,13 +97,13 @@ export function createBench(
 /** What a plugin answered, short enough for a message. */
 export function describeAnswer({ status, signal, json, stdout }: Answer): string {
   if (signal !== undefined) return `ended by ${signal}`;
-  if (json?.['code'] !== undefined) return `code ${json['code']}, ${brief(json['msg'])}`;
-  return `status ${status}, ${brief(stdout)}`;
+  if (json?.['code'] !== undefined) return `code ${json['code']}, ${abbreviate(json['msg'])}`;
+  return `status ${status}, ${abbreviate(stdout)}`;
 }
 
 /** Reads a successful ADD; a malformed one breaks the rule that asked for it. */
 export function parseAddResult({ json, stdout }: Answer): AddResult {
-  expect(json !== undefined, `ADD answers no JSON object: ${brief(stdout)}`);
+  expect(json !== undefined, `ADD answers no JSON object: ${abbreviate(stdout)}`);
   const ips: unknown = json['ips'] ?? [];
   expect(Array.isArray(ips), 'ips is no list');
   const entries = ips.map((entry: unknown): IpEntry => {
@@ -111,18 +111,22 @@ export function parseAddResult({ json, stdout }: Answer): AddResult {
     expect(typeof address === 'string', 'an entry of ips has no address');
     return { ...(entry as JsonObject), address };
   });
-  return { result: json, ips: entries, addresses: entries.map(({ address }) => bare(address)) };
+  return {
+    result: json,
+    ips: entries,
+    addresses: entries.map(({ address }) => withoutPrefixLength(address)),
+  };
 }
 
 /** An address without its prefix length. */
-export function bare(address: string): string {
+export function withoutPrefixLength(address: string): string {
   return address.split('/')[0] ?? address;
 }
 
 function configuration(network: JsonObject, newest: string, options: CallOptions): JsonObject {
   const cniVersion = options.version ?? newest;
-  const ipam = lay(network['ipam'] as JsonObject, options.ipam ?? {});
-  return lay({ cniVersion, ...network, ipam }, options.config ?? {});
+  const ipam = applyOverrides(network['ipam'] as JsonObject, options.ipam ?? {});
+  return applyOverrides({ cniVersion, ...network, ipam }, options.config ?? {});
 }
 
 function variables(
@@ -147,8 +151,8 @@ function variables(
   );
 }
 
-function lay(object: JsonObject, over: JsonObject): JsonObject {
+function applyOverrides(object: JsonObject, overrides: JsonObject): JsonObject {
   return Object.fromEntries(
-    Object.entries({ ...object, ...over }).filter(([, value]) => value !== null),
+    Object.entries({ ...object, ...overrides }).filter(([, value]) => value !== null),
   );
 }

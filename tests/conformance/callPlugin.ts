@@ -23,7 +23,7 @@ export interface Answer {
   readonly json: JsonObject | undefined;
 }
 
-const PATIENCE_MS = 30_000;
+const TIMEOUT_MS = 30_000;
 
 /** Runs it to its end. Rejects when it cannot be started; one that hangs is ended by SIGKILL. */
 export function callPlugin({ command, env, input }: Invocation): Promise<Answer> {
@@ -32,7 +32,7 @@ export function callPlugin({ command, env, input }: Invocation): Promise<Answer>
     const child = spawn(program, args, {
       env: { ...env },
       cwd: '/',
-      timeout: PATIENCE_MS,
+      timeout: TIMEOUT_MS,
       killSignal: 'SIGKILL',
     });
     const out: Buffer[] = [];

@@ -4,7 +4,7 @@
 import type { JsonObject } from './json.ts';
 
 /** The three ways to ask for an address, see CONVENTIONS.md of CNI. */
-export type RequestWay = 'runtimeConfig.ips' | 'args.cni.ips' | 'CNI_ARGS';
+export type RequestMethod = 'runtimeConfig.ips' | 'args.cni.ips' | 'CNI_ARGS';
 
 /**
  * All optional. Each `ipam` here is laid over the `ipam` of the network, key by key; a key whose value is null
@@ -28,7 +28,7 @@ export interface Claims {
     readonly ipam: JsonObject;
     readonly ranges: readonly (readonly string[])[];
   };
-  readonly dualFew?: DualFewClaims;
+  readonly dualFew?: SmallDualStackClaims;
   readonly requests?: RequestClaims;
   /**
    * A repeated ADD of a container that has its addresses is refused. Main plugins ask before they look whether the
@@ -48,7 +48,7 @@ export interface Claims {
 }
 
 /** Dual stack with few addresses (2 to 16), where the first family has more than the second. */
-interface DualFewClaims {
+interface SmallDualStackClaims {
   readonly ipam: JsonObject;
   /** How many attachments get a pair, which is the number of addresses of the second family. */
   readonly pairs: number;
@@ -59,7 +59,7 @@ interface DualFewClaims {
 }
 
 interface RequestClaims {
-  readonly ways: readonly RequestWay[];
+  readonly ways: readonly RequestMethod[];
   /** Two addresses that are free at first, written as the plugin wants them (`10.1.0.5` or `10.1.0.5/24`). */
   readonly free: readonly [string, string];
   /** One that the plugin may not give, if there is such. */
@@ -67,9 +67,9 @@ interface RequestClaims {
 }
 
 /** What a rule can ask for: claims, versions and verbs that the plugin's list has, a tool of this machine. */
-export type Need =
+export type Prerequisite =
   | keyof Claims
-  | RequestWay
+  | RequestMethod
   | 'CHECK'
   | 'GC'
   | 'STATUS'

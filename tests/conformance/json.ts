@@ -8,17 +8,17 @@ export function isObject(value: unknown): value is JsonObject {
 
 /** Equal as JSON, whatever the order of keys. */
 export function sameJson(one: unknown, other: unknown): boolean {
-  return sorted(one) === sorted(other);
+  return canonicalJson(one) === canonicalJson(other);
 }
 
-function sorted(value: unknown): string {
+function canonicalJson(value: unknown): string {
   return JSON.stringify(value, (_, item) =>
     isObject(item) ? Object.fromEntries(Object.entries(item).sort()) : item,
   );
 }
 
 /** Text for a message, cut to one short line. */
-export function brief(value: unknown): string {
+export function abbreviate(value: unknown): string {
   const text = (typeof value === 'string' ? value : JSON.stringify(value)) ?? 'nothing';
   const line = text.trim().replace(/\s+/g, ' ');
   return line.length > 90 ? `${line.slice(0, 87)}...` : line || 'nothing';

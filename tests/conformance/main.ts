@@ -25,7 +25,7 @@ const HELP = `Checks a CNI IPAM plugin against the specification.
 Exit status: 0 no "must" is broken, 1 one is, 2 wrong usage.
 `;
 
-class Usage extends Error {}
+class UsageError extends Error {}
 
 async function main(): Promise<number> {
   const options = readOptions();
@@ -34,12 +34,12 @@ async function main(): Promise<number> {
     return 0;
   }
   if (options.plugin === undefined && options.config === undefined) return writePage();
-  if (options.plugin === undefined) throw new Usage('--plugin is missing');
-  if (options.config === undefined) throw new Usage('--config is missing');
-  const groups = choose(options.only);
-  const report = await runSuite(open(options.plugin, options.config), groups);
+  if (options.plugin === undefined) throw new UsageError('--plugin is missing');
+  if (options.config === undefined) throw new UsageError('--config is missing');
+  const groups = selectRules(options.only);
+  const report = await runSuite(loadSubject(options.plugin, options.config), groups);
   process.stdout.write(options.json ? formatJson(report) : formatTable(report, groups));
-  return isSound(report, groups) ? 0 : 1;
+  return passesMustRules(report, groups) ? 0 : 1;
 }
 
 function readOptions(): {
@@ -55,19 +55,19 @@ function readOptions(): {
   try {
     return parseArgs({ options }).values;
   } catch (error) {
-    throw new Usage(messageOf(error));
+    throw new UsageError(messageOf(error));
   }
 }
 
-function open(plugin: string, config: string): Subject {
+function loadSubject(plugin: string, config: string): Subject {
   try {
     return readSubject(readFileSync(config, 'utf8'), resolve(plugin));
   } catch (error) {
-    throw new Usage(`${config}: ${messageOf(error)}`);
+    throw new UsageError(`${config}: ${messageOf(error)}`);
   }
 }
 
-function choose(only: string | undefined): readonly RuleGroup[] {
+function selectRules(only: string | undefined): readonly RuleGroup[] {
   if (only === undefined) return ruleGroups;
   const names = only.split(',');
   const isChosen = (id: string): boolean =>
@@ -77,12 +77,12 @@ function choose(only: string | undefined): readonly RuleGroup[] {
     rules: rules.filter(({ id }) => isChosen(id)),
   }));
   if (groups.some(({ rules }) => rules.length > 0)) return groups;
-  throw new Usage(`--only ${only}: there is no such rule`);
+  throw new UsageError(`--only ${only}: there is no such rule`);
 }
 
-function isSound({ outcomes }: Report, groups: readonly RuleGroup[]): boolean {
-  const musts = groups.flatMap(({ rules }) => rules).filter(({ level }) => level === 'must');
-  return musts.every(({ id }) => outcomes.get(id)?.kind !== 'broken');
+function passesMustRules({ outcomes }: Report, groups: readonly RuleGroup[]): boolean {
+  const mustRules = groups.flatMap(({ rules }) => rules).filter(({ level }) => level === 'must');
+  return mustRules.every(({ id }) => outcomes.get(id)?.kind !== 'broken');
 }
 
 function formatJson({ subject, listed, outcomes }: Report): string {
@@ -111,7 +111,7 @@ function messageOf(error: unknown): string {
 try {
   process.exitCode = await main();
 } catch (error) {
-  if (!(error instanceof Usage)) throw error;
+  if (!(error instanceof UsageError)) throw error;
   process.stderr.write(`${error.message}\n\n${HELP}`);
   process.exitCode = 2;
 }

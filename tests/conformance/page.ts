@@ -59,10 +59,10 @@ function formatSummary(reports: readonly Report[], groups: readonly RuleGroup[])
   const rules = groups.flatMap((group) => group.rules);
   const rows = reports.map((report) => {
     const cells = LEVELS.map((level) => {
-      const outcomes = rules.filter((rule) => rule.level === level).map(outcomeIn(report));
+      const outcomes = rules.filter((rule) => rule.level === level).map(outcomeLookup(report));
       const passedCount = outcomes.filter(({ kind }) => kind === 'kept').length;
-      const claimed = outcomes.filter(({ kind }) => kind !== 'not claimed').length;
-      return `${passedCount} of ${claimed}`;
+      const claimedCount = outcomes.filter(({ kind }) => kind !== 'not claimed').length;
+      return `${passedCount} of ${claimedCount}`;
     });
     const { name, plugin } = report.subject;
     const version = debianVersion(plugin) ?? 'this tree';
@@ -78,29 +78,29 @@ function formatSummary(reports: readonly Report[], groups: readonly RuleGroup[])
 
 function formatGroup({ title, rules }: RuleGroup, reports: readonly Report[]): string {
   const rows = rules.map((rule) => {
-    const cells = reports.map((report) => WORDS[outcomeIn(report)(rule).kind]);
+    const cells = reports.map((report) => OUTCOME_LABELS[outcomeLookup(report)(rule).kind]);
     return `| ${[rule.id, rule.says, rule.level, rule.source, ...cells].join(' | ')} |`;
   });
   const names = reports.map(({ subject }) => `\`${subject.name}\``);
   const body = table(['rule', '', 'level', 'source', ...names], rows);
-  const notes = rules.flatMap((rule) => reports.flatMap((report) => noteOf(rule, report)));
+  const notes = rules.flatMap((rule) => reports.flatMap((report) => violationNote(rule, report)));
   return `## ${title}\n\n${body}${notes.length > 0 ? `\n${notes.join('\n')}\n` : ''}`;
 }
 
-const WORDS: Readonly<Record<Outcome['kind'], string>> = {
+const OUTCOME_LABELS: Readonly<Record<Outcome['kind'], string>> = {
   kept: 'kept',
   broken: '**broken**',
   'not claimed': 'not claimed',
 };
 
-function noteOf(rule: Rule, report: Report): readonly string[] {
-  const outcome = outcomeIn(report)(rule);
+function violationNote(rule: Rule, report: Report): readonly string[] {
+  const outcome = outcomeLookup(report)(rule);
   if (outcome.kind !== 'broken') return [];
   const reason = outcome.reason.replaceAll('`', "'");
   return [`- ${rule.id}, \`${report.subject.name}\`: \`${reason}\``];
 }
 
-function outcomeIn({ outcomes, subject }: Report): (rule: Rule) => Outcome {
+function outcomeLookup({ outcomes, subject }: Report): (rule: Rule) => Outcome {
   return ({ id }) => {
     const outcome = outcomes.get(id);
     if (outcome === undefined) throw new Error(`${subject.name} was not run over ${id}`);

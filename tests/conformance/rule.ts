@@ -1,7 +1,7 @@
 // A rule of the contract: what it says, how binding it is, where it is written, and how it is checked.
 
-import type { Bench } from './bench.ts';
-import type { Need } from './claims.ts';
+import type { Harness } from './bench.ts';
+import type { Prerequisite } from './claims.ts';
 
 /**
  * How binding: the specification's words of RFC 2119, `convention` for what CONVENTIONS.md of CNI or the
@@ -18,9 +18,9 @@ export interface Rule {
   /** Version and section of the specification, or another document. */
   readonly source: string;
   /** All of it must be claimed, or the rule does not apply. */
-  readonly needs?: readonly Need[];
-  /** Throws `Broken`. */
-  check(bench: Bench): Promise<void>;
+  readonly needs?: readonly Prerequisite[];
+  /** Throws `RuleViolation`. */
+  check(harness: Harness): Promise<void>;
 }
 
 /** Rules that belong together, in one file. */

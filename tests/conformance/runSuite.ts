@@ -1,9 +1,9 @@
 // Runs all rules over one plugin, each in an environment of its own.
 
 import { existsSync } from 'node:fs';
-import { type Bench, createBench } from './bench.ts';
-import { Broken } from './broken.ts';
-import type { Need } from './claims.ts';
+import { createHarness, type Harness } from './bench.ts';
+import { RuleViolation } from './broken.ts';
+import type { Prerequisite } from './claims.ts';
 import { isObject } from './json.ts';
 import type { Rule, RuleGroup } from './rule.ts';
 import { openEnvironment, type Subject } from './subject.ts';
@@ -12,7 +12,7 @@ import { openEnvironment, type Subject } from './subject.ts';
 export type Outcome =
   | { readonly kind: 'kept' }
   | { readonly kind: 'broken'; readonly reason: string }
-  | { readonly kind: 'not claimed'; readonly need: Need };
+  | { readonly kind: 'not claimed'; readonly need: Prerequisite };
 
 export interface Report {
   readonly subject: Subject;
@@ -48,41 +48,45 @@ export async function runRule(
 ): Promise<Outcome> {
   const need = rule.needs?.find((one) => !isClaimed(one, subject, listed));
   if (need !== undefined) return { kind: 'not claimed', need };
-  return withBench(subject, listed, async (bench) => {
+  return withHarness(subject, listed, async (harness) => {
     try {
-      await rule.check(bench);
+      await rule.check(harness);
       return { kind: 'kept' };
     } catch (error) {
-      if (!(error instanceof Broken)) throw error;
-      return { kind: 'broken', reason: error.message.replaceAll(bench.state, '{state}') };
+      if (!(error instanceof RuleViolation)) throw error;
+      return { kind: 'broken', reason: error.message.replaceAll(harness.state, '{state}') };
     }
   });
 }
 
 /** The plugin's own list of versions; empty when it has none that can be read. */
 export async function listVersions(subject: Subject): Promise<readonly string[]> {
-  const { json } = await withBench(subject, [], (bench) => bench.call('VERSION'));
+  const { json } = await withHarness(subject, [], (harness) => harness.call('VERSION'));
   const listed = isObject(json) ? json['supportedVersions'] : [];
   return Array.isArray(listed) ? listed.filter((one) => typeof one === 'string') : [];
 }
 
-async function withBench<T>(
+async function withHarness<T>(
   subject: Subject,
   listed: readonly string[],
-  use: (bench: Bench) => Promise<T>,
+  use: (harness: Harness) => Promise<T>,
 ): Promise<T> {
   const environment = openEnvironment(subject);
   try {
-    const known = testedVersions.filter((version) => listed.includes(version));
+    const testable = testedVersions.filter((version) => listed.includes(version));
     // One that lists none is asked for the most common one, and breaks most rules.
-    const versions = known.length > 0 ? known : ['1.0.0'];
-    return await use(createBench(subject, environment, listed, versions));
+    const versions = testable.length > 0 ? testable : ['1.0.0'];
+    return await use(createHarness(subject, environment, listed, versions));
   } finally {
     environment.remove();
   }
 }
 
-function isClaimed(need: Need, { claims = {} }: Subject, listed: readonly string[]): boolean {
+function isClaimed(
+  need: Prerequisite,
+  { claims = {} }: Subject,
+  listed: readonly string[],
+): boolean {
   switch (need) {
     case 'before 1.0.0':
       return ['0.3.0', '0.3.1', '0.4.0'].some((version) => listed.includes(version));

@@ -51,8 +51,8 @@ export function openEnvironment(subject: Subject): Environment {
   run(subject.prepare);
   return {
     state,
-    network: fillIn(subject.network, state),
-    claims: fillIn(subject.claims ?? {}, state),
+    network: substituteStateDir(subject.network, state),
+    claims: substituteStateDir(subject.claims ?? {}, state),
     age: () => run(subject.age),
     remove() {
       run(subject.remove);
@@ -68,7 +68,7 @@ function runProgram([program = '', ...args]: readonly string[]): void {
 }
 
 /** The same JSON with the directory's path in it. */
-function fillIn<T extends object>(json: T, state: string): T {
+function substituteStateDir<T extends object>(json: T, state: string): T {
   return JSON.parse(JSON.stringify(json).replaceAll('{state}', state));
 }
 

@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { Broken, each } from './broken.ts';
+import { checkEach, RuleViolation } from './broken.ts';
 import { ruleGroups } from './rules/index.ts';
 import { isCidr, isInside } from './rules/prefixes.ts';
 import { listVersions, runRule } from './runSuite.ts';
@@ -111,9 +111,11 @@ describe('the conformance suite', () => {
 
   test('names the first failed case of a rule, and counts the other failures', async () => {
     const check = async (one: number): Promise<void> => {
-      if (one > 1) throw new Broken('too many');
+      if (one > 1) throw new RuleViolation('too many');
     };
-    await expect(each([1, 2, 3], String, check)).rejects.toThrow('2: too many (and 1 more of 3)');
+    await expect(checkEach([1, 2, 3], String, check)).rejects.toThrow(
+      '2: too many (and 1 more of 3)',
+    );
   });
 });
 

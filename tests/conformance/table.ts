@@ -10,14 +10,14 @@ export function formatTable({ subject, outcomes }: Report, groups: readonly Rule
     const rows = chosen.flatMap(({ id, level, says }) => {
       const outcome = outcomes.get(id) ?? { kind: 'kept' };
       const row = `  ${outcome.kind.padEnd(11)}  ${id.padEnd(15)}  ${level.padEnd(10)}  ${says}`;
-      return [row, ...why(outcome).map((text) => `${' '.repeat(44)}${text}`)];
+      return [row, ...reasonLines(outcome).map((text) => `${' '.repeat(44)}${text}`)];
     });
     return chosen.length === 0 ? [] : ['', title, ...rows];
   });
   return `${subject.name}\n${lines.join('\n')}\n\n${formatCounts([...outcomes.values()])}\n`;
 }
 
-function why(outcome: Outcome): readonly string[] {
+function reasonLines(outcome: Outcome): readonly string[] {
   if (outcome.kind === 'broken') return [`^ ${outcome.reason}`];
   return outcome.kind === 'not claimed' ? [`^ needs ${outcome.need}`] : [];
 }

@@ -3,7 +3,7 @@
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
-import { packages, runtimeText } from '../callers/dockerHost.ts';
+import { crunWrapperScript, packages } from '../callers/dockerHost.ts';
 import { startService } from '../callers/service.ts';
 import { createCleanup } from '../support/cleanup.ts';
 import { debianRoot } from '../support/debianRoot.ts';
@@ -13,7 +13,7 @@ import { requires } from '../support/requires.ts';
 import { mustRun } from '../support/run.ts';
 import { createHome } from '../support/testNode.ts';
 import { until } from '../support/until.ts';
-import { type Controller, installController, layNodeRoot, readme } from './controller.ts';
+import { type Controller, createNodeRootfs, installController, readme } from './controller.ts';
 import { ControllerClient, newKey } from './controllerClient.ts';
 
 const binaries = ['apt-get', 'dpkg-deb', 'busybox', 'curl', 'openssl'];
@@ -39,14 +39,14 @@ describe.skipIf(requires({ root: true, netns: true, binaries }))(
       const root = await debianRoot('forky', packages);
       host = await createPrivateHost(cleanup, join(home, 'run'), { on: network, root });
       const runtime = join(host.scratch, 'crun');
-      await host.write(runtime, runtimeText, '755');
+      await host.write(runtime, crunWrapperScript, '755');
       const flags = [
         `--add-runtime=crun=${runtime}`,
         '--default-runtime=crun',
         `--data-root=${home}/docker`,
       ];
       startService(cleanup, host, 'dockerd', ['dockerd', ...flags], env);
-      await layNodeRoot(join(home, 'node'));
+      await createNodeRootfs(join(home, 'node'));
       await until('dockerd answers', () => type('docker version'));
       await type(`tar -C ${home}/node -c . | docker import - node:24-slim`);
       await type(readme.after('Build the image:'));

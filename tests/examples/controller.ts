@@ -31,7 +31,7 @@ export async function installController(home: string): Promise<Controller> {
 }
 
 /** Fills `folder` with this machine's Node and BusyBox. They stand in for the image `node`, which tests cannot pull. */
-export async function layNodeRoot(folder: string): Promise<void> {
+export async function createNodeRootfs(folder: string): Promise<void> {
   const { stdout } = await mustRun('ldd', [process.execPath]);
   for (const file of [...(stdout.match(/\/\S+/g) ?? []), '/bin/busybox'])
     cpSync(realpathSync(file), join(folder, file));

@@ -9,12 +9,12 @@ import { installInProject } from '../packages/user.ts';
 import { createCleanup } from '../support/cleanup.ts';
 import { addressOf, callCni, debianPluginDir } from '../support/cni.ts';
 import {
+  canPing,
   createLan,
   type Host,
   ip,
   type Lan,
   type Namespace,
-  pings,
 } from '../support/namespaces.ts';
 import { type Remote, startRemote } from '../support/remote.ts';
 import { requires } from '../support/requires.ts';
@@ -127,7 +127,7 @@ async function expectTraffic(group: readonly Peer[]) {
   );
   for (const [at, { container }] of started.entries())
     for (const { address } of started.slice(at + 1))
-      await until(`${container.name} reaches ${address}`, () => pings(container, address));
+      await until(`${container.name} reaches ${address}`, () => canPing(container, address));
 }
 
 /** Kills the program, and removes the containers, bridges and routes of its host. */

@@ -7,7 +7,7 @@ import { afterAll, expect, test, vi } from 'vitest';
 import { createApi } from '../../examples/wireguard-controller/http.ts';
 import { recoveryRoutesOf } from '../../examples/wireguard-controller/recovery.ts';
 import { createCleanup } from '../support/cleanup.ts';
-import { createSite, untilOnly } from '../support/listedReplicas.ts';
+import { createSite, untilMembersAre } from '../support/listedReplicas.ts';
 import { mustRun } from '../support/run.ts';
 import { createHome } from '../support/testNode.ts';
 import { until } from '../support/until.ts';
@@ -39,7 +39,7 @@ test('the controller recovers a lost majority, and restores a backup with its po
   const backup = must(await a.export());
   await type(a, readme.after('Save a backup regularly:'));
 
-  await untilOnly(...all);
+  await untilMembersAre(...all);
   await until('all have guardians', () =>
     all.every(({ agent }) => agent.status().guardians.members.length === 3),
   );

@@ -40,7 +40,7 @@ In place of a token or the file of \`--authority-key\`, \`-\` reads standard inp
 `;
 
 /** Phrases that the help repeats, and that the head of the page covers. */
-const repeated = [
+const repeatedPhrases = [
   /; - reads the key from standard input/,
   /; pass - to read the token from standard input/,
   / \(name, id or id prefix\)/,
@@ -68,44 +68,46 @@ Other options, such as \`--yes\`, \`--adopt\` or \`--alone\`, apply to one invoc
 export function commandsPage(): string {
   const codes = Object.values(exitCodes).map(({ code, means }) => [`${code}`, means]);
   const root = program();
-  const shared = sharedRows(leaves(root).flatMap((command) => ownRows(command, root)));
+  const shared = sharedRows(leafCommands(root).flatMap((command) => ownRows(command, root)));
   return [
     head,
-    `## Exit codes\n\n${markdown(['code', 'meaning'], codes)}`,
+    `## Exit codes\n\n${markdownTable(['code', 'meaning'], codes)}`,
     `## Configuration\n\n${configuration}`,
     `## Options of all commands\n\n${optionList(root.options.map(rowOf))}`,
     `## Shared options\n\nEach command below names those that it takes.\n\n${optionList(shared)}`,
     ...root.commands.flatMap((group) => {
-      const entries = leaves(group).map((each) => entry(each, ownRows(each, root), shared));
+      const entries = leafCommands(group).map((each) =>
+        commandEntry(each, ownRows(each, root), shared),
+      );
       return entries.length > 0 ? [`## ${fullCommandName(group)}\n`, ...entries] : [];
     }),
   ].join('\n');
 }
 
 /** Commands that do something, with their groups' names. */
-function leaves(command: Command): readonly Command[] {
+function leafCommands(command: Command): readonly Command[] {
   const { commands } = command;
   const own = commands.length === 0 || command.name() === 'key' ? [command] : [];
-  return [...own, ...commands.flatMap(leaves)].filter((each) => each.name() !== 'help');
+  return [...own, ...commands.flatMap(leafCommands)].filter((each) => each.name() !== 'help');
 }
 
-function entry(command: Command, rows: readonly Row[], shared: readonly Row[]): string {
+function commandEntry(command: Command, rows: readonly Row[], shared: readonly Row[]): string {
   const name = fullCommandName(command).replace(/^hedgerow /, '');
   const argumentNames = command.registeredArguments.map((each) => {
     const dots = each.variadic ? '...' : '';
     return each.required ? `<${each.name()}${dots}>` : `[${each.name()}${dots}]`;
   });
-  const help = shortened(command.description()).replace(/\.$/, '');
+  const help = shortenHelp(command.description()).replace(/\.$/, '');
   const isShared = (row: Row): boolean => shared.some((other) => isSame(row, other));
   const agentRows = name === 'up' ? rowsOfAgent(command) : [];
-  const isOfAgent = (row: Row): boolean =>
+  const isAgentOption = (row: Row): boolean =>
     !isShared(row) && agentRows.some((other) => isSame(row, other));
-  const own = rows.filter((row) => !isShared(row) && !isOfAgent(row));
+  const own = rows.filter((row) => !isShared(row) && !isAgentOption(row));
   const usage = code([name, ...argumentNames].join(' '));
-  const takes =
+  const sharedFlagsText =
     flagSentence('[Takes](#shared-options)', rows.filter(isShared)) +
-    flagSentence('[As for `agent`](#hedgerow-agent):', rows.filter(isOfAgent));
-  return `**${usage}**: ${help}.${takes}\n${own.length > 0 ? `\n${optionList(own)}` : ''}`;
+    flagSentence('[As for `agent`](#hedgerow-agent):', rows.filter(isAgentOption));
+  return `**${usage}**: ${help}.${sharedFlagsText}\n${own.length > 0 ? `\n${optionList(own)}` : ''}`;
 }
 
 function rowsOfAgent(sibling: Command): readonly Row[] {
@@ -135,13 +137,13 @@ function isSame(row: Row, other: Row): boolean {
 
 /** The help has the default at its end, in brackets. */
 function rowOf({ flags, description, defaultValue }: Option): Row {
-  const [, what = description, standard = defaultValue] =
+  const [, help = description, defaultText = defaultValue] =
     /^(.*) \(default: (.*)\)$/.exec(description) ?? [];
-  return [code(flags), shortened(what), codeOf(standard)];
+  return [code(flags), shortenHelp(help), formatDefault(defaultText)];
 }
 
-function shortened(help: string): string {
-  return repeated.reduce((text, phrase) => text.replace(phrase, ''), withoutPoolKeys(help));
+function shortenHelp(help: string): string {
+  return repeatedPhrases.reduce((text, phrase) => text.replace(phrase, ''), withoutPoolKeys(help));
 }
 
 /** Replaces the help's list of `key=FORM (meaning)` with a link to the table that has them. */
@@ -155,7 +157,8 @@ function withoutPoolKeys(help: string): string {
 function optionList(rows: readonly Row[]): string {
   return rows
     .map(
-      ([flags, what, standard]) => `- ${flags}: ${what}${standard && ` (default: ${standard})`}\n`,
+      ([flags, help, defaultText]) =>
+        `- ${flags}: ${help}${defaultText && ` (default: ${defaultText})`}\n`,
     )
     .join('');
 }
@@ -165,12 +168,12 @@ function code(text: string): string {
 }
 
 /** What is said in words stands as it is. */
-function codeOf(text: string | undefined): string {
+function formatDefault(text: string | undefined): string {
   if (text === undefined) return '';
   return / /.test(text) && !text.startsWith('/') ? text : code(text);
 }
 
-function markdown(titles: readonly string[], rows: readonly (readonly string[])[]): string {
+function markdownTable(titles: readonly string[], rows: readonly (readonly string[])[]): string {
   const line = (cells: readonly string[]): string =>
     `| ${cells.map((cell) => cell.replaceAll('|', '\\|')).join(' | ')} |\n`;
   return [titles, titles.map(() => '---'), ...rows].map(line).join('');

@@ -25,7 +25,7 @@ import { findingExamples } from './findingExamples.ts';
 import { warningExamples } from './warningExamples.ts';
 
 /** One code with its sample messages, as the command line words them. */
-export interface Rendered extends Advice {
+export interface RenderedCode extends Advice {
   readonly code: string;
   readonly riskyCauses?: readonly PropertyKey[];
   readonly samples: readonly { cause: string; args: readonly string[]; message: string }[];
@@ -39,10 +39,10 @@ function sampleText(text: string | Wording): string {
     .join(' ');
 }
 
-function rendered<Codes>(
+function renderCatalogue<Codes>(
   catalogue: Catalogue<Codes, string | Wording>,
   examples: Examples<Codes>,
-): Rendered[] {
+): RenderedCode[] {
   const keys = <T extends object>(of: T) => Object.keys(of) as (keyof T & string)[];
   return keys(catalogue).map((code) => {
     const { messages } = catalogue[code];
@@ -58,42 +58,42 @@ function rendered<Codes>(
 }
 
 /** The whole catalogue, in the sections of the page. */
-export const sections: readonly { heading: string; intro: string; entries: Rendered[] }[] = [
+export const sections: readonly { heading: string; intro: string; entries: RenderedCode[] }[] = [
   {
     heading: 'Alarms',
     intro:
       'An alarm needs an operator. If it closed blocks that containers still use, its message ends with the number of addresses in use, which is also the argument `inUse`.',
-    entries: rendered(alarms, alarmExamples),
+    entries: renderCatalogue(alarms, alarmExamples),
   },
   {
     heading: 'Waiting codes',
     intro:
       'A waiting code says what a host cannot do yet. Short waits are normal; the agent logs those that last 30 s.',
-    entries: rendered(waitingCatalogue, waitingExamples),
+    entries: renderCatalogue(waitingCatalogue, waitingExamples),
   },
   {
     heading: 'Warnings and advice',
     intro:
       'A warning is a likely misconfiguration; a healthy cluster has none. Codes of severity `info` are advice, which only `member ls` and `authority ls` print. In JSON, both are in `notices`, with `code`, `cause`, `args`, `severity`, `message`, `remedy` and `runbook`. `warnings` has the text of each warning, and `membershipWarnings` that of each notice about membership.',
-    entries: rendered(warnings, warningExamples),
+    entries: renderCatalogue(warnings, warningExamples),
   },
   {
     heading: 'Findings of doctor',
     intro:
       '`hedgerow doctor` reports the codes above and these. With `--json`, each fault in `findings` has `code`, `cause`, `args`, `severity` and `runbook`, and its remedy in `todo`. Some causes of a critical code are only warnings.',
-    entries: rendered(findings, findingExamples),
+    entries: renderCatalogue(findings, findingExamples),
   },
   {
     heading: 'Refusals of commands',
     intro:
       '`forget`, `leave`, `rejoin` and commands that need the agent fail with these codes because of the state of the node or the cluster. With `--json` they print `code` and `message`. Other refusals, such as those of invalid input, are not listed.',
-    entries: rendered(refusals, refusalExamples),
+    entries: renderCatalogue(refusals, refusalExamples),
   },
   {
     heading: 'Refusals between nodes',
     intro:
       'A donor refuses a request for space for one of these reasons. The requester shows the message under the waiting code `space`, and asks other members.',
-    entries: rendered(grantRefusals, grantRefusalExamples),
+    entries: renderCatalogue(grantRefusals, grantRefusalExamples),
   },
 ];
 
@@ -112,7 +112,7 @@ In \`hedgerow status --json\`, each entry of \`alarms\` and \`waiting\` has \`co
 \`args\` holds their ids. The severity is \`critical\` (act now), \`warning\` (act if it lasts) or \`info\` (normally no action).`;
 
 /** The impact and the steps are left to the runbooks and the full catalogue. */
-function codeTable(entries: readonly Rendered[]): string {
+function codeTable(entries: readonly RenderedCode[]): string {
   const rows = entries.map(({ code, title, severity, runbook }) => {
     const link = posix.relative('docs/reference', runbook);
     return `| [\`${code}\`](${link}) | ${severity} | ${title}. |`;
@@ -129,7 +129,7 @@ function entryText({
   risk,
   runbook,
   samples,
-}: Rendered): string {
+}: RenderedCode): string {
   const rows = samples.map(({ cause, args, message }) => {
     const names = args.map((name) => `\`${name}\``).join(', ');
     return `| \`${cause}\` | ${names} | ${message.replaceAll('<', '\\<')} |`;

@@ -22,7 +22,7 @@ import { publicEntries } from './entries.ts';
 export const folder: string = fileURLToPath(new URL('../../docs/api/', import.meta.url));
 
 /** What TypeDoc made, by path below `folder`, and what it misses. */
-export interface Documented {
+export interface ApiDocs {
   readonly pages: ReadonlyMap<string, string>;
   readonly warnings: readonly string[];
 }
@@ -35,7 +35,7 @@ const entries = [...publicEntries()]
   .map(([, file]) => file);
 
 /** The modules that get a page, in the order of the index. */
-const MAIN = [
+const MAIN_MODULES = [
   'node-agent',
   'node-agent/allocator',
   'node-agent/testing',
@@ -47,10 +47,10 @@ const MAIN = [
 ];
 
 /** Types that a program hands back as it got them: what is inside belongs to core, and changes with it. */
-const OPAQUE = new Set(['core/cluster.NodeState']);
+const OPAQUE_TYPES = new Set(['core/cluster.NodeState']);
 
 /** Warnings that are none. People write programs against the simulator: its page alone must leave nothing open. */
-const PASSED_OVER = [
+const IGNORED_WARNINGS = [
   // Elsewhere the comment of a type may speak for its members.
   /\((Property|\w+Signature)\), defined in (?!@hedgerow\/core\/src\/testing\/)/,
   // Elsewhere in core a type may have parts that are named for its own file only.
@@ -99,18 +99,18 @@ const options: TypeDocOptions & Partial<PluginOptions> = {
 };
 
 /** Documents what the packages export. Takes seconds. */
-export async function apiPages(): Promise<Documented> {
+export async function apiPages(): Promise<ApiDocs> {
   const out = mkdtempSync(join(tmpdir(), 'hedgerow-api-'));
   try {
     const outputs = [{ name: 'markdown', path: out }];
     const app = await Application.bootstrapWithPlugins({ ...options, outputs } as TypeDocOptions);
-    const warnings = listen(app);
+    const warnings = collectWarnings(app);
     const project = await app.convert();
     if (project === undefined)
       throw new Error(`TypeDoc cannot read the code: ${[...warnings].join('\n')}`);
-    tidy(project);
+    simplifyProject(project);
     validate(app, project);
-    const protocolRows = takeProtocolModules(project);
+    const protocolRows = extractProtocolModules(project);
     await app.generateOutputs(project);
     return { pages: readPages(out, protocolRows), warnings: [...warnings] };
   } finally {
@@ -119,10 +119,10 @@ export async function apiPages(): Promise<Documented> {
 }
 
 /** Calls modules as programs import them, and empties what is opaque. */
-function tidy(project: ProjectReflection): void {
+function simplifyProject(project: ProjectReflection): void {
   for (const module of project.children ?? []) module.name = module.name.replace(/\/src\b/, '');
   const types = project.getReflectionsByKind(ReflectionKind.Interface) as DeclarationReflection[];
-  for (const type of types.filter((one) => OPAQUE.has(one.getFullName()))) {
+  for (const type of types.filter((one) => OPAQUE_TYPES.has(one.getFullName()))) {
     for (const member of [...(type.children ?? [])]) project.removeReflection(member);
   }
   // `Agent` extends one private interface for each area. Readers see its methods as its own.
@@ -172,11 +172,11 @@ function validate(app: Application, project: ProjectReflection): void {
 }
 
 /** Removes the protocol modules from the project, and returns a row of the index for each. */
-function takeProtocolModules(project: ProjectReflection): readonly string[] {
+function extractProtocolModules(project: ProjectReflection): readonly string[] {
   const sources = publicEntries();
-  const modules = (project.children ?? []).filter(({ name }) => !MAIN.includes(name));
+  const modules = (project.children ?? []).filter(({ name }) => !MAIN_MODULES.includes(name));
   for (const group of project.groups ?? [])
-    group.children = group.children.filter(({ name }) => MAIN.includes(name));
+    group.children = group.children.filter(({ name }) => MAIN_MODULES.includes(name));
   return modules.map((module) => {
     const source = relative(folder, sources.get(`@hedgerow/${module.name}`) ?? '');
     const summary = Comment.combineDisplayParts(module.comment?.getShortSummary(true));
@@ -198,7 +198,7 @@ function readPages(out: string, protocolRows: readonly string[]): ReadonlyMap<st
 /** Orders TypeDoc's alphabetical table of modules, and adds the protocol modules. */
 function indexPage(generated: string, protocolRows: readonly string[]): string {
   const rows = generated.split('\n').filter((line) => line.startsWith('| ['));
-  const main = MAIN.flatMap((name) => rows.filter((row) => row.startsWith(`| [${name}](`)));
+  const main = MAIN_MODULES.flatMap((name) => rows.filter((row) => row.startsWith(`| [${name}](`)));
   const table = (lines: readonly string[]): string =>
     ['| module of `@hedgerow/` | contents |', '| --- | --- |', ...lines].join('\n');
   return `${[
@@ -211,12 +211,13 @@ function indexPage(generated: string, protocolRows: readonly string[]): string {
   ].join('\n\n')}\n`;
 }
 
-function listen(app: Application): ReadonlySet<string> {
+function collectWarnings(app: Application): ReadonlySet<string> {
   const warnings = new Set<string>();
   app.logger = new (class extends Logger {
     override log(message: string, level: LogLevel): void {
-      const counts = level >= LogLevel.Warn && !PASSED_OVER.some((one) => one.test(message));
-      if (counts) warnings.add(message);
+      const isRelevant =
+        level >= LogLevel.Warn && !IGNORED_WARNINGS.some((one) => one.test(message));
+      if (isRelevant) warnings.add(message);
     }
   })();
   return warnings;

@@ -6,15 +6,22 @@ import { describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
 import { requires } from '../support/requires.ts';
 import { generatedFiles, renderChart, template } from './chart.ts';
-import { containersOf, deploy, find, type Manifest, podOf, render } from './manifests.ts';
+import {
+  containersOf,
+  deployDir,
+  findManifest,
+  type Manifest,
+  podOf,
+  render,
+} from './manifests.ts';
 
 const fileOf = (all: readonly Manifest[], map: string, name: string) =>
-  parse(find(all, 'ConfigMap', map).data?.[name] ?? '');
+  parse(findManifest(all, 'ConfigMap', map).data?.[name] ?? '');
 
 describe.skipIf(requires({ binaries: ['micromamba'] }))('deploy/helm', () => {
   it('is the source of the generated files in deploy/kubernetes', async () => {
     for (const [path, text] of Object.entries(await generatedFiles()))
-      await expect(text).toMatchFileSnapshot(join(deploy, path));
+      await expect(text).toMatchFileSnapshot(join(deployDir, path));
   });
 
   it('has the same objects in secondary mode as deploy/kubernetes-secondary', async () => {
@@ -31,8 +38,8 @@ describe.skipIf(requires({ binaries: ['micromamba'] }))('deploy/helm', () => {
           );
         })
         .sort((one, other) => `${one}`.localeCompare(`${other}`));
-    const chart = await renderChart({}, `--values=${deploy}-secondary/examples/values.yaml`);
-    expect(comparable(await render(`${deploy}-secondary`))).toEqual(comparable(chart));
+    const chart = await renderChart({}, `--values=${deployDir}-secondary/examples/values.yaml`);
+    expect(comparable(await render(`${deployDir}-secondary`))).toEqual(comparable(chart));
   });
 
   it('gives every pod the image, the paths and the resources of its values', async () => {
@@ -95,7 +102,7 @@ describe.skipIf(requires({ binaries: ['micromamba'] }))('deploy/helm', () => {
     ],
   ])('turns %j into the flags %j, with pins %s', async (values, flags, pins) => {
     const all = await renderChart(values);
-    const [manager] = podOf(find(all, 'Deployment', 'hedgerow-manager'))?.containers ?? [];
+    const [manager] = podOf(findManifest(all, 'Deployment', 'hedgerow-manager'))?.containers ?? [];
     expect(manager?.args?.slice(3)).toEqual(flags);
     expect(fileOf(all, 'hedgerow-config', 'config.yaml')['pin-blocks']).toBe(pins);
   });
@@ -131,7 +138,7 @@ describe.skipIf(requires({ binaries: ['micromamba'] }))('deploy/helm', () => {
       network: { ipam, mtu: 1400, masquerade: false, chainedPlugins },
     });
     expect(fileOf(all, 'hedgerow-config', 'config.yaml')).toMatchObject({ pool: pools, ...config });
-    const text = find(all, 'ConfigMap', 'hedgerow-network').data?.['05-hedgerow.conflist'];
+    const text = findManifest(all, 'ConfigMap', 'hedgerow-network').data?.['05-hedgerow.conflist'];
     const [main, ...chained] = JSON.parse(text ?? '').plugins;
     expect(chained).toMatchObject([{ type: 'portmap' }, ...chainedPlugins]);
     const capabilities = { 'io.kubernetes.cri.pod-annotations': true };
@@ -144,19 +151,19 @@ describe.skipIf(requires({ binaries: ['micromamba'] }))('deploy/helm', () => {
       podMonitor: { enabled: true, labels: { release: 'metrics' } },
       prometheusRule: { enabled: true, labels: { release: 'alerts' } },
     });
-    expect(find(all, 'PodMonitor', 'hedgerow').metadata).toHaveProperty('labels', {
+    expect(findManifest(all, 'PodMonitor', 'hedgerow').metadata).toHaveProperty('labels', {
       release: 'metrics',
     });
-    expect(find(all, 'PrometheusRule', 'hedgerow').metadata).toHaveProperty('labels', {
+    expect(findManifest(all, 'PrometheusRule', 'hedgerow').metadata).toHaveProperty('labels', {
       release: 'alerts',
     });
     expect(fileOf(all, 'hedgerow-config', 'config.yaml').http).toBe('0.0.0.0:9470');
-    const [agent] = podOf(find(all, 'DaemonSet', 'hedgerow'))?.containers ?? [];
+    const [agent] = podOf(findManifest(all, 'DaemonSet', 'hedgerow'))?.containers ?? [];
     expect(agent).toMatchObject({ ports: [{ name: 'metrics', containerPort: 9470 }] });
     const podMetricsEndpoints = [{ port: 'metrics', honorLabels: true }];
-    expect(find(all, 'PodMonitor', 'hedgerow').spec).toMatchObject({ podMetricsEndpoints });
-    const rules = readFileSync(join(deploy, '../../docs/monitoring/alerts.yaml'), 'utf8');
-    expect(find(all, 'PrometheusRule', 'hedgerow').spec).toEqual(parse(rules));
+    expect(findManifest(all, 'PodMonitor', 'hedgerow').spec).toMatchObject({ podMetricsEndpoints });
+    const rules = readFileSync(join(deployDir, '../../docs/monitoring/alerts.yaml'), 'utf8');
+    expect(findManifest(all, 'PrometheusRule', 'hedgerow').spec).toEqual(parse(rules));
   });
 
   it.each([

@@ -3,7 +3,7 @@
 import { join } from 'node:path';
 import { mustRun } from '../support/run.ts';
 import { helmBin } from './lab/tools.ts';
-import { deploy, type Manifest, parseManifests } from './manifests.ts';
+import { deployDir, type Manifest, parseManifests } from './manifests.ts';
 
 const header =
   '# Generated from deploy/helm. To update: npx vitest run tests/kubernetes/chart.system.test.ts -u\n';
@@ -19,7 +19,7 @@ metadata:
 
 /** The output of `helm template` with these values. Rejects with Helm's message. */
 export async function template(values: object, ...args: readonly string[]): Promise<string> {
-  const chart = ['template', 'hedgerow', join(deploy, '../helm'), '--namespace=hedgerow'];
+  const chart = ['template', 'hedgerow', join(deployDir, '../helm'), '--namespace=hedgerow'];
   const words = [...chart, '--kube-version=1.34.0', '--values=-', ...args];
   const input = JSON.stringify(values);
   return (await mustRun(join(await helmBin(), 'helm'), words, { input })).stdout;
@@ -46,7 +46,7 @@ export async function generatedFiles(): Promise<Readonly<Record<string, string>>
       .replace(/^.*(checksum\/config|HELM_RELEASE).*\n/gm, '');
   const dataOf = async (...args: readonly string[]): Promise<Record<string, string>> =>
     Object.assign({}, ...(await renderChart({}, ...args)).map(({ data }) => data));
-  const secondary = await dataOf(`--values=${deploy}-secondary/examples/values.yaml`);
+  const secondary = await dataOf(`--values=${deployDir}-secondary/examples/values.yaml`);
   return {
     ...(await dataOf()),
     'agent.yaml': header + (await file('agent')),

@@ -10,7 +10,7 @@ import { debianPluginDir } from '../support/cni.ts';
 import { requires } from '../support/requires.ts';
 import { isSoak } from '../support/sample.ts';
 import { hedgerowArchive } from './lab/images.ts';
-import { addressOf, importing, nodeNames } from './lab/lab.ts';
+import { addressOf, importImageCommand, nodeNames } from './lab/lab.ts';
 import { labNeeds } from './lab/tools.ts';
 import { attach, attachmentDefinitions } from './multus.ts';
 import { NodeGroup, smallPool } from './nodeGroup.ts';
@@ -21,8 +21,8 @@ import {
   hedgerowInManager,
   hedgerowOn,
   kubectlHedgerow,
+  observedSources,
   type Pod,
-  sourcesSeen,
   startPods,
 } from './workload.ts';
 
@@ -32,7 +32,7 @@ const secondaryPage = openPage('how-to/kubernetes-secondary.md');
 describe.skipIf(requires(labNeeds))('Kubernetes', { timeout }, () => {
   const lab = sharedLab();
   beforeAll(async () => {
-    await lab().provision(importing(await hedgerowArchive(join(lab().home, 'images'))));
+    await lab().provision(importImageCommand(await hedgerowArchive(join(lab().home, 'images'))));
   }, timeout);
 
   const onAllNodes = (script: string): Promise<readonly string[]> =>
@@ -77,7 +77,7 @@ describe.skipIf(requires(labNeeds))('Kubernetes', { timeout }, () => {
         expect(cidr).toMatch(/^192\.0\.2\.(12[89]|1[3-9]\d|2\d\d)\/24$/);
       const [own, ...others] = attached.map(({ address }) => address);
       expect(new Set([own, ...others]).size).toBe(3);
-      expect(await sourcesSeen(lab(), pods[0], others)).toEqual([own, own]);
+      expect(await observedSources(lab(), pods[0], others)).toEqual([own, own]);
       expect(await lab().sh(`${hedgerowOn('worker-2')} addr ls`)).toMatch(
         /192\.0\.2\..*default\/multi-1/,
       );
@@ -197,7 +197,7 @@ describe.skipIf(requires(labNeeds))('Kubernetes', { timeout }, () => {
       await lab().sh(
         `kubectl --namespace lab expose pod lab-1 --port 80 --cluster-ip 10.96.0.80 --type NodePort`,
       );
-      const seen = await sourcesSeen(lab(), client, [
+      const seen = await observedSources(lab(), client, [
         '10.96.0.80',
         `${addressOf('worker-2')}:8080`,
       ]);

@@ -12,8 +12,15 @@ import { mustRun } from '../support/run.ts';
 import { createHome, hedgerow } from '../support/testNode.ts';
 import { until } from '../support/until.ts';
 import { type FakeApi, startFakeApi } from './fakeApi.ts';
-import { createKubelet, type Kubelet, type Started } from './kubelet.ts';
-import { type Container, containersOf, find, type PodSpec, podOf, render } from './manifests.ts';
+import { createKubelet, type Kubelet, type RunningContainer } from './kubelet.ts';
+import {
+  type Container,
+  containersOf,
+  findManifest,
+  type PodSpec,
+  podOf,
+  render,
+} from './manifests.ts';
 
 const binaries = ['micromamba', 'openssl', 'ip', 'nft', 'ptp', 'setpriv', hedgerow];
 const timeout = 600_000;
@@ -35,15 +42,15 @@ describe.skipIf(requires({ root: true, netns: true, binaries })).each([
   let api: FakeApi;
   let birch: Kubelet;
   let pod: Namespace;
-  const agents = new Map<string, Started>();
+  const agents = new Map<string, RunningContainer>();
 
   beforeAll(async () => {
     cleanup = createCleanup();
     const [home, lan, manifests] = [createHome(cleanup), await createLan(cleanup), await render()];
     api = await startFakeApi(cleanup, home, await lan.addHost('api', '192.0.2.100'), manifests);
     api.setNodes({ alder: {}, birch: {} });
-    const start = (node: Kubelet, kind: string, name: string, wanted: string): Started => {
-      const spec = podOf(find(manifests, kind, name)) as PodSpec;
+    const start = (node: Kubelet, kind: string, name: string, wanted: string): RunningContainer => {
+      const spec = podOf(findManifest(manifests, kind, name)) as PodSpec;
       const container = containersOf(spec).find((each) => each.name === wanted) as Container;
       const args = wanted === 'agent' ? ['agent', `--routes=${routes}`] : (container.args ?? []);
       return node.start(spec, { ...container, args });

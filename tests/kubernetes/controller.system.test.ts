@@ -8,7 +8,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { AgentProcess } from '../support/agentProcess.ts';
 import { type Cleanup, createCleanup } from '../support/cleanup.ts';
 import { debianPluginDir } from '../support/cni.ts';
-import { timing } from '../support/hostCluster.ts';
+import { shortTimerFlags } from '../support/hostCluster.ts';
 import type { Host } from '../support/namespaces.ts';
 import { createNodes, formCluster } from '../support/processCluster.ts';
 import { requires } from '../support/requires.ts';
@@ -16,8 +16,15 @@ import { createHome, hedgerow, type TestNode } from '../support/testNode.ts';
 import { until } from '../support/until.ts';
 import { wipe } from '../support/wipe.ts';
 import { type FakeApi, startFakeApi } from './fakeApi.ts';
-import { createKubelet, type Started } from './kubelet.ts';
-import { type Container, deploy, find, type PodSpec, podOf, render } from './manifests.ts';
+import { createKubelet, type RunningContainer } from './kubelet.ts';
+import {
+  type Container,
+  deployDir,
+  findManifest,
+  type PodSpec,
+  podOf,
+  render,
+} from './manifests.ts';
 
 const binaries = ['micromamba', 'openssl', 'setpriv', hedgerow];
 /** Everything runs on this machine. */
@@ -37,9 +44,9 @@ describe.skipIf(requires({ root: true, binaries }))('hedgerow controller', () =>
   let members: readonly [Member, Member, Member];
   let api: FakeApi;
   /** Starts the controller's pod beside one of the first two agents. */
-  let starts: readonly [() => Started, () => Started];
-  let first: Started;
-  let second: Started;
+  let starts: readonly [() => RunningContainer, () => RunningContainer];
+  let first: RunningContainer;
+  let second: RunningContainer;
 
   beforeAll(async () => {
     cleanup = createCleanup();
@@ -49,13 +56,13 @@ describe.skipIf(requires({ root: true, binaries }))('hedgerow controller', () =>
       nodes,
       ['default=10.84.0.0/24,block=28'],
       async (node) => {
-        const agent = node.start(...timing);
+        const agent = node.start(...shortTimerFlags);
         return { name: node.place.name, node, agent, id: (await agent.untilReady()).member };
       },
     );
     members = started;
     const key = readFileSync(join(members[0].node.place.stateDir, 'authority.key'));
-    const manifests = (await render(join(deploy, 'controller'))).concat(await render(), {
+    const manifests = (await render(join(deployDir, 'controller'))).concat(await render(), {
       apiVersion: 'v1',
       kind: 'Secret',
       metadata: { name: 'hedgerow-authority' },
@@ -63,7 +70,7 @@ describe.skipIf(requires({ root: true, binaries }))('hedgerow controller', () =>
     });
     api = await startFakeApi(cleanup, home, here, manifests);
     api.setNodes(nodesBut());
-    const pod = podOf(find(manifests, 'Deployment', 'hedgerow-controller')) as PodSpec;
+    const pod = podOf(findManifest(manifests, 'Deployment', 'hedgerow-controller')) as PodSpec;
     const container = pod.containers[0] as Container;
     const args = [
       ...(container.args ?? []).filter((word) => word !== '--no-events'),
@@ -72,7 +79,7 @@ describe.skipIf(requires({ root: true, binaries }))('hedgerow controller', () =>
       '--health=127.0.0.1:0',
     ];
     const kubelets = join(home, 'kubelets');
-    const startOn = ({ name, node }: Member): (() => Started) => {
+    const startOn = ({ name, node }: Member): (() => RunningContainer) => {
       mkdirSync(join(kubelets, name, 'run'), { recursive: true });
       symlinkSync(node.place.runDir, join(kubelets, name, 'run/hedgerow'));
       const setting = { home: kubelets, api, manifests };

@@ -13,7 +13,7 @@ import type { FakeNodes } from './fakeNodes.ts';
 import type { Manifest } from './manifests.ts';
 
 /** When a write of the token does not get its answer. */
-type Hold = 'before' | 'after';
+type WriteHoldPoint = 'before' | 'after';
 
 /** A Node's condition `HedgerowProblem`. */
 interface Condition {
@@ -47,7 +47,7 @@ export interface FakeApi {
   /** The Lease as it was written last, or ''. */
   lease(): string;
   /** From now on the next write of a token waits for ever, before or after it counts. */
-  hold(when: Hold): void;
+  hold(when: WriteHoldPoint): void;
   /** Resolves when a write waits; from then on all writes are answered again. */
   untilHeld(): Promise<void>;
 }
@@ -56,9 +56,9 @@ export interface FakeApi {
 export async function makeCertificate(folder: string, address: string): Promise<void> {
   const subject = ['-subj', '/CN=kubernetes', '-addext', `subjectAltName=IP:${address}`];
   const files = ['-keyout', join(folder, 'key.pem'), '-out', join(folder, 'ca.crt')];
-  const made = ['req', '-x509', '-newkey', 'ec', '-nodes', '-days', '2', ...subject];
+  const requestArgs = ['req', '-x509', '-newkey', 'ec', '-nodes', '-days', '2', ...subject];
   const curve = ['-pkeyopt', 'ec_paramgen_curve:prime256v1'];
-  await mustRun('openssl', [...made, ...curve, ...files]);
+  await mustRun('openssl', [...requestArgs, ...curve, ...files]);
 }
 
 /** Starts it. Everything ends by `cleanup`. */
@@ -81,10 +81,10 @@ export async function startFakeApi(
     child.kill('SIGKILL');
     await closed;
   });
-  const state = join(folder, 'secrets.json');
-  await until('the API of Kubernetes answers', () => existsSync(state));
-  const held = join(folder, 'held');
-  const put = (name: string, value: unknown): void => {
+  const secretsFile = join(folder, 'secrets.json');
+  await until('the API of Kubernetes answers', () => existsSync(secretsFile));
+  const heldMarker = join(folder, 'held');
+  const writeJson = (name: string, value: unknown): void => {
     writeFileSync(join(folder, `${name}.new`), JSON.stringify(value));
     renameSync(join(folder, `${name}.new`), join(folder, `${name}.json`));
   };
@@ -99,17 +99,17 @@ export async function startFakeApi(
       return account;
     },
     value(secret, key) {
-      const text = JSON.parse(readFileSync(state, 'utf8'))[secret]?.data?.[key];
+      const text = JSON.parse(readFileSync(secretsFile, 'utf8'))[secret]?.data?.[key];
       return text === undefined ? undefined : Buffer.from(text, 'base64');
     },
-    secrets: () => Object.values(JSON.parse(readFileSync(state, 'utf8'))),
-    annotate: (key, value) => put('annotations', { [key]: value }),
+    secrets: () => Object.values(JSON.parse(readFileSync(secretsFile, 'utf8'))),
+    annotate: (key, value) => writeJson('annotations', { [key]: value }),
     condition(node) {
       const path = join(folder, 'conditions.json');
       return existsSync(path) ? JSON.parse(readFileSync(path, 'utf8'))[node] : undefined;
     },
-    setNodes: (nodes) => put('nodes', nodes),
-    setPods: (pods) => put('pods', pods),
+    setNodes: (nodes) => writeJson('nodes', nodes),
+    setPods: (pods) => writeJson('pods', pods),
     events() {
       const path = join(folder, 'events.json');
       return existsSync(path) ? JSON.parse(readFileSync(path, 'utf8')) : [];
@@ -120,8 +120,8 @@ export async function startFakeApi(
     },
     hold: (when) => writeFileSync(join(folder, 'hold'), when),
     async untilHeld() {
-      await until('a write waits', () => existsSync(held));
-      rmSync(held);
+      await until('a write waits', () => existsSync(heldMarker));
+      rmSync(heldMarker);
     },
   };
 }

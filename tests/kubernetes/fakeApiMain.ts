@@ -42,9 +42,9 @@ const server = createServer({ key: read('key.pem'), cert: read('ca.crt') }, asyn
   let text = '';
   for await (const chunk of request.setEncoding('utf8')) text += chunk;
   annotate();
-  answer(request, response, text);
+  handleRequest(request, response, text);
 });
-server.listen(6443, address, keep);
+server.listen(6443, address, saveSecrets);
 
 /** Writes a file that is whole whenever the test reads it. */
 function publish(name: string, value: unknown): void {
@@ -52,7 +52,7 @@ function publish(name: string, value: unknown): void {
   renameSync(join(folder, `${name}.new`), join(folder, `${name}.json`));
 }
 
-function keep(): void {
+function saveSecrets(): void {
   publish('secrets', Object.fromEntries(secrets));
 }
 
@@ -67,40 +67,44 @@ function annotate(): void {
   rmSync(join(folder, 'annotations.json'));
 }
 
-function answer({ method, url = '', headers }: IncomingMessage, to: ServerResponse, text: string) {
+function handleRequest(
+  { method, url = '', headers }: IncomingMessage,
+  response: ServerResponse,
+  text: string,
+) {
   const respond = (status: number, body: unknown): void => {
-    to.writeHead(status, { 'content-type': 'application/json' }).end(JSON.stringify(body));
+    response.writeHead(status, { 'content-type': 'application/json' }).end(JSON.stringify(body));
   };
   const account = headers.authorization?.replace('Bearer ', '') ?? '';
   if (url.startsWith('/api/v1/nodes?')) {
     const query = new URL(url, 'https://api').searchParams;
     const verb = query.has('watch') ? 'watch' : 'list';
-    if (!mayDo(account, verb, 'nodes'))
+    if (!isAllowed(account, verb, 'nodes'))
       return respond(403, { message: `${account} may not ${verb} nodes` });
-    return verb === 'watch' ? nodes.watch(to) : respond(200, nodes.list(query));
+    return verb === 'watch' ? nodes.watch(response) : respond(200, nodes.list(query));
   }
   if (url.startsWith('/api/v1/nodes/')) return respond(patchCondition(account, text), {});
   if (url.startsWith('/api/v1/pods?')) {
-    if (!mayDo(account, 'list', 'pods'))
+    if (!isAllowed(account, 'list', 'pods'))
       return respond(403, { message: `${account} may not list pods` });
     const items = existsSync(join(folder, 'pods.json')) ? JSON.parse(read('pods.json')) : [];
     return respond(200, { metadata: {}, items });
   }
   if (url.startsWith('/api/v1/namespaces/default/events'))
-    return respond(...event(method, url, text));
+    return respond(...handleEventRequest(method, url, text));
   if (url === '/apis/coordination.k8s.io/v1/namespaces/hedgerow/leases/hedgerow-controller') {
     const verb = method === 'PUT' ? 'update' : 'get';
-    if (!mayDo(account, verb, 'leases', 'hedgerow-controller'))
+    if (!isAllowed(account, verb, 'leases', 'hedgerow-controller'))
       return respond(403, { message: `${account} may not ${verb} it` });
-    const answered = verb === 'get' ? lease.get() : lease.put(JSON.parse(text));
-    return answered === undefined
+    const leaseReply = verb === 'get' ? lease.get() : lease.put(JSON.parse(text));
+    return leaseReply === undefined
       ? respond(409, { message: 'it has been modified' })
-      : respond(200, answered);
+      : respond(200, leaseReply);
   }
   const name = /^\/api\/v1\/namespaces\/hedgerow\/secrets\/([\w-]+)(\?|$)/.exec(url)?.[1] ?? '';
   const secret = secrets.get(name);
   const verb = { PUT: 'update', PATCH: 'patch' }[method ?? ''] ?? 'get';
-  if (!mayDo(account, verb, 'secrets', name))
+  if (!isAllowed(account, verb, 'secrets', name))
     return respond(403, { message: `${account} may not ${verb} secret ${name}` });
   if (verb === 'patch') {
     const metadata = { name, uid: randomUUID(), resourceVersion: '1' };
@@ -114,17 +118,17 @@ function answer({ method, url = '', headers }: IncomingMessage, to: ServerRespon
   if (submitted.metadata.resourceVersion !== resourceVersion)
     return respond(409, { message: `secret ${name} has been modified` });
   const isHeld = name === 'hedgerow-join' && existsSync(join(folder, 'hold'));
-  const when = isHeld ? read('hold') : '';
+  const holdPoint = isHeld ? read('hold') : '';
   const next = { ...submitted.metadata, resourceVersion: `${Number(resourceVersion) + 1}` };
-  if (when !== 'before') secrets.set(name, { ...submitted, metadata: next });
-  keep();
+  if (holdPoint !== 'before') secrets.set(name, { ...submitted, metadata: next });
+  saveSecrets();
   if (isHeld) return renameSync(join(folder, 'hold'), join(folder, 'held'));
   return respond(200, secrets.get(name));
 }
 
 /** Returns the status code. */
 function patchCondition(account: string, text: string): number {
-  if (!mayDo(account, 'patch', 'nodes/status')) return 403;
+  if (!isAllowed(account, 'patch', 'nodes/status')) return 403;
   const { metadata, status } = JSON.parse(text);
   conditions.set(metadata.name, status.conditions[0]);
   publish('conditions', Object.fromEntries(conditions));
@@ -132,7 +136,11 @@ function patchCondition(account: string, text: string): number {
 }
 
 /** Lists no earlier Events, and checks no rights. */
-function event(method: string | undefined, url: string, text: string): [number, object] {
+function handleEventRequest(
+  method: string | undefined,
+  url: string,
+  text: string,
+): [number, object] {
   if (url.includes('?')) return [200, { items: [] }];
   if (method === 'GET') {
     const found = events.get(url.split('/').at(-1) ?? '');
@@ -145,9 +153,11 @@ function event(method: string | undefined, url: string, text: string): [number, 
 }
 
 /** By the roles that are bound to the service account. Only what no names limit is allowed without one. */
-function mayDo(account: string, verb: string, resource: string, name?: string): boolean {
-  const bound = manifests.filter(({ subjects }) => subjects?.some((each) => each.name === account));
-  const rules = bound.flatMap(({ roleRef }): readonly Rule[] => {
+function isAllowed(account: string, verb: string, resource: string, name?: string): boolean {
+  const bindings = manifests.filter(({ subjects }) =>
+    subjects?.some((each) => each.name === account),
+  );
+  const rules = bindings.flatMap(({ roleRef }): readonly Rule[] => {
     const role = manifests.find(
       (each) => each.kind === roleRef?.kind && each.metadata.name === roleRef.name,
     );

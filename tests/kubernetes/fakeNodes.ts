@@ -18,18 +18,18 @@ const pollIntervalMs = 50;
 /** Answers for one file of Nodes. */
 export function createNodes(path: string) {
   const read = (): FakeNodes => (existsSync(path) ? JSON.parse(readFileSync(path, 'utf8')) : {});
-  let [now, version] = [read(), 1];
+  let [current, version] = [read(), 1];
   const watchers = new Set<ServerResponse>();
   watchFile(path, { interval: pollIntervalMs }, () => {
-    const before = now;
-    now = read();
-    for (const name of new Set([...Object.keys(before), ...Object.keys(now)])) {
-      const [was, is] = [before[name], now[name]];
-      if (JSON.stringify(was) === JSON.stringify(is)) continue;
+    const before = current;
+    current = read();
+    for (const name of new Set([...Object.keys(before), ...Object.keys(current)])) {
+      const [oldNode, newNode] = [before[name], current[name]];
+      if (JSON.stringify(oldNode) === JSON.stringify(newNode)) continue;
       version += 1;
-      const type = is === undefined ? 'DELETED' : was === undefined ? 'ADDED' : 'MODIFIED';
-      const object = objectOf(name, is ?? was ?? {});
-      for (const to of watchers) to.write(`${JSON.stringify({ type, object })}\n`);
+      const type = newNode === undefined ? 'DELETED' : oldNode === undefined ? 'ADDED' : 'MODIFIED';
+      const object = objectOf(name, newNode ?? oldNode ?? {});
+      for (const response of watchers) response.write(`${JSON.stringify({ type, object })}\n`);
     }
   });
   const objectOf = (name: string, { taints = [], annotations = {} }: FakeNode): object => ({
@@ -40,17 +40,23 @@ export function createNodes(path: string) {
   return {
     /** All in two pages, as the API does with many. */
     list(query: URLSearchParams): object {
-      const all = Object.entries(now).map(([name, node]) => objectOf(name, node));
-      const isSecond = (query.get('continue') ?? '') !== '';
-      const more = isSecond || all.length < 2 ? {} : { continue: 'more' };
-      const items = isSecond ? all.slice(1) : all.slice(0, 'continue' in more ? 1 : all.length);
-      return { kind: 'NodeList', metadata: { resourceVersion: `${version}`, ...more }, items };
+      const all = Object.entries(current).map(([name, node]) => objectOf(name, node));
+      const isSecondPage = (query.get('continue') ?? '') !== '';
+      const continuation = isSecondPage || all.length < 2 ? {} : { continue: 'more' };
+      const items = isSecondPage
+        ? all.slice(1)
+        : all.slice(0, 'continue' in continuation ? 1 : all.length);
+      return {
+        kind: 'NodeList',
+        metadata: { resourceVersion: `${version}`, ...continuation },
+        items,
+      };
     },
-    watch(to: ServerResponse): void {
-      to.writeHead(200, { 'content-type': 'application/json' });
-      to.flushHeaders();
-      watchers.add(to);
-      to.on('close', () => watchers.delete(to));
+    watch(response: ServerResponse): void {
+      response.writeHead(200, { 'content-type': 'application/json' });
+      response.flushHeaders();
+      watchers.add(response);
+      response.on('close', () => watchers.delete(response));
     },
   };
 }
@@ -59,19 +65,19 @@ export function createNodes(path: string) {
 export function createLease(manifest: Manifest | undefined, path: string) {
   let version = 1;
   let lease: Manifest | undefined = manifest;
-  const seen = (): object => ({
+  const currentLease = (): object => ({
     ...lease,
     metadata: { ...lease?.metadata, resourceVersion: `${version}` },
   });
   return {
-    get: seen,
+    get: currentLease,
     /** Undefined for a conflict. */
     put(submitted: Manifest & { readonly metadata: { readonly resourceVersion?: string } }) {
       if (submitted.metadata.resourceVersion !== `${version}`) return undefined;
       version += 1;
       lease = submitted;
       writeFileSync(path, JSON.stringify(submitted));
-      return seen();
+      return currentLease();
     },
   };
 }

@@ -12,15 +12,15 @@ import { type Cleanup, createCleanup } from '../support/cleanup.ts';
 import { callCni, debianPluginDir } from '../support/cni.ts';
 import { createLan, type Lan } from '../support/namespaces.ts';
 import { requires } from '../support/requires.ts';
-import { mustRun, type Ran, run } from '../support/run.ts';
+import { mustRun, type RunResult, run } from '../support/run.ts';
 import { createHome, hedgerow, hedgerowIpam } from '../support/testNode.ts';
 import { until } from '../support/until.ts';
 import { type FakeApi, startFakeApi } from './fakeApi.ts';
-import { createKubelet, type Kubelet, type Started } from './kubelet.ts';
+import { createKubelet, type Kubelet, type RunningContainer } from './kubelet.ts';
 import {
   type Container,
   containersOf,
-  find,
+  findManifest,
   type Manifest,
   type PodSpec,
   podOf,
@@ -49,7 +49,7 @@ describe.skipIf(requires({ root: true, netns: true, binaries }))('hedgerow kuber
   let nodes: readonly [Kubelet, Kubelet, Kubelet];
   let home: string;
   let add: (name: string, at: number, site?: FakeApi) => Promise<Kubelet>;
-  const agents = new Map<Kubelet, Started>();
+  const agents = new Map<Kubelet, RunningContainer>();
 
   beforeAll(async () => {
     cleanup = createCleanup();
@@ -66,22 +66,22 @@ describe.skipIf(requires({ root: true, netns: true, binaries }))('hedgerow kuber
   afterAll(() => cleanup.run());
 
   const podFor = (kind: string, name: string): PodSpec => {
-    const pod = podOf(find(manifests, kind, name));
+    const pod = podOf(findManifest(manifests, kind, name));
     if (pod === undefined) throw new Error(`${kind} ${name} makes no pod`);
     return pod;
   };
-  const start = (node: Kubelet, kind: string, name: string, wanted: string): Started => {
+  const start = (node: Kubelet, kind: string, name: string, wanted: string): RunningContainer => {
     const pod = podFor(kind, name);
     const container = containersOf(pod).find((each) => each.name === wanted);
     if (container === undefined) throw new Error(`${name} has no container ${wanted}`);
     return node.start(pod, container);
   };
-  const command = (node: Kubelet, name: 'init' | 'renew'): Started => {
+  const command = (node: Kubelet, name: 'init' | 'renew'): RunningContainer => {
     const pod = podFor('Deployment', 'hedgerow-manager');
     return node.start(pod, { ...(pod.containers[0] as Container), args: ['kubernetes', name] });
   };
-  const bootstrap = (node: Kubelet): Promise<Ran> => command(node, 'init').ended;
-  const cli = (node: Kubelet, ...words: readonly string[]): Promise<Ran> =>
+  const bootstrap = (node: Kubelet): Promise<RunResult> => command(node, 'init').ended;
+  const cli = (node: Kubelet, ...words: readonly string[]): Promise<RunResult> =>
     run(hedgerow, [...words, '--json', '--run', node.path('run/hedgerow')]);
 
   /** What the kubelet does with the pod of the DaemonSet. */
@@ -152,7 +152,7 @@ describe.skipIf(requires({ root: true, netns: true, binaries }))('hedgerow kuber
     timeout: patienceMs,
   }, async () => {
     const [, birch, cedar] = nodes;
-    const renew = (): Promise<Ran> => command(birch, 'renew').ended;
+    const renew = (): Promise<RunResult> => command(birch, 'renew').ended;
     expect(await renew()).toMatchObject({ code: 0 });
     const token = must(decodeToken(`${api.value('hedgerow-join', 'token')}`));
     expect(token.dial.map((place) => place.split('/')[2])).toEqual(['192.0.2.2', '192.0.2.1']);
@@ -190,7 +190,7 @@ describe.skipIf(requires({ root: true, netns: true, binaries }))('hedgerow kuber
   });
 
   describe('with --deleted-means-destroyed', { timeout: patienceMs }, () => {
-    let manager: Started;
+    let manager: RunningContainer;
     let elm: Kubelet;
     const clusterOf = (site: FakeApi): string =>
       must(decodeToken(`${site.value('hedgerow-join', 'token')}`)).invitation.network;
@@ -266,7 +266,7 @@ describe.skipIf(requires({ root: true, netns: true, binaries }))('hedgerow kuber
     describe('after a restore into a second Kubernetes cluster', () => {
       let second: FakeApi;
       let fir: Kubelet;
-      let production: Started;
+      let production: RunningContainer;
       const untilShown = (reason: string) =>
         until(`fir shows ${reason}`, () => {
           const condition = second.condition('fir');

@@ -7,39 +7,45 @@ import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { Cleanup } from '../support/cleanup.ts';
 import type { Host } from '../support/namespaces.ts';
-import type { Ran } from '../support/run.ts';
+import type { RunResult } from '../support/run.ts';
 import { hedgerow } from '../support/testNode.ts';
 import type { FakeApi } from './fakeApi.ts';
-import { type Container, find, type Manifest, type PodSpec, type Volume } from './manifests.ts';
+import {
+  type Container,
+  findManifest,
+  type Manifest,
+  type PodSpec,
+  type Volume,
+} from './manifests.ts';
 
 /** A node with nothing on it but what hosts have before they join. */
 export interface Kubelet {
   readonly name: string;
   readonly host: Host;
   /** Where a path of the node is for the test. */
-  path(on: string): string;
-  start(pod: PodSpec, container: Container): Started;
+  path(nodePath: string): string;
+  start(pod: PodSpec, container: Container): RunningContainer;
   /** Runs a container to its end. */
-  run(pod: PodSpec, container: Container): Promise<Ran>;
+  run(pod: PodSpec, container: Container): Promise<RunResult>;
 }
 
 /** A container. */
-export interface Started {
+export interface RunningContainer {
   readonly child: ChildProcess;
-  readonly ended: Promise<Ran>;
+  readonly ended: Promise<RunResult>;
 }
 
 /** What a node is made of. */
-interface Setting {
+interface KubeletContext {
   readonly home: string;
   readonly api: FakeApi;
   readonly manifests: readonly Manifest[];
 }
 
-const tree = fileURLToPath(new URL('../..', import.meta.url));
+const repoRoot = fileURLToPath(new URL('../..', import.meta.url));
 
 /** `root`, the volumes as `FROM TO ro|rw`, `--`, the command. What it mounts goes with the container. */
-const ENTER = `
+const ENTER_SCRIPT = `
 set -e
 root=$1 tree=$2 node=$3
 shift 3
@@ -66,13 +72,13 @@ exec chroot "$root" "$@"
 /** The node `name` on this host, whose plugins are those of `plugins`. */
 export function createKubelet(
   cleanup: Cleanup,
-  { home, api, manifests }: Setting,
+  { home, api, manifests }: KubeletContext,
   host: Host,
   name: string,
   plugins: string,
 ): Kubelet {
-  const top = join(home, name);
-  const path = (on: string): string => join(top, on);
+  const nodeRoot = join(home, name);
+  const path = (nodePath: string): string => join(nodeRoot, nodePath);
   mkdirSync(path('opt/cni'), { recursive: true });
   cpSync(plugins, path('opt/cni/bin'), { recursive: true });
   mkdirSync(path('run'), { recursive: true });
@@ -82,15 +88,17 @@ export function createKubelet(
     path('etc/machine-id'),
     `${Buffer.from(name).toString('hex').padStart(32, '7e')}\n`,
   );
-  const start = (pod: PodSpec, container: Container): Started => {
+  const start = (pod: PodSpec, container: Container): RunningContainer => {
     const work = mkdtempSync(join(home, 'container-'));
     const sources = { path, work, api, manifests };
-    const mounts = (container.volumeMounts ?? []).flatMap(({ name: of, mountPath, readOnly }) => {
-      const volume = pod.volumes.find((each) => each.name === of);
-      if (volume === undefined)
-        throw new Error(`${container.name} mounts ${of}, which is not there`);
-      return [layVolume(volume, sources), mountPath, readOnly ? 'ro' : 'rw'];
-    });
+    const mounts = (container.volumeMounts ?? []).flatMap(
+      ({ name: volumeName, mountPath, readOnly }) => {
+        const volume = pod.volumes.find((each) => each.name === volumeName);
+        if (volume === undefined)
+          throw new Error(`${container.name} mounts ${volumeName}, which is not there`);
+        return [prepareVolume(volume, sources), mountPath, readOnly ? 'ro' : 'rw'];
+      },
+    );
     if (pod.automountServiceAccountToken === true) {
       const account = api.accountFolder(pod.serviceAccountName ?? 'default');
       mounts.push(account, '/var/run/secrets/kubernetes.io/serviceaccount', 'ro');
@@ -98,7 +106,11 @@ export function createKubelet(
     const root = join(work, 'root');
     mkdirSync(root);
     const command = [...commandOf(container), ...(container.args ?? [])];
-    const inside = [...environment(container, name, host, api), ...rights(container), ...command];
+    const innerCommand = [
+      ...environment(container, name, host, api),
+      ...capabilityPrefix(container),
+      ...command,
+    ];
     const enter = [
       'unshare',
       '--mount',
@@ -106,17 +118,17 @@ export function createKubelet(
       'private',
       'sh',
       '-c',
-      ENTER,
+      ENTER_SCRIPT,
       'container',
     ];
-    const places = [root, tree, dirname(dirname(process.execPath))];
+    const scriptPaths = [root, repoRoot, dirname(dirname(process.execPath))];
     const [program = '', ...args] = [
       ...host.enter,
       ...enter,
-      ...places,
+      ...scriptPaths,
       ...mounts,
       '--',
-      ...inside,
+      ...innerCommand,
     ];
     return launch(cleanup, `${name} ${container.name}`, program, args);
   };
@@ -126,11 +138,11 @@ export function createKubelet(
 /** The image's own programs are those of the build. */
 function commandOf({ command = ['/usr/bin/hedgerow'] }: Container): readonly string[] {
   const [program = '', ...args] = command;
-  const built: Readonly<Record<string, string>> = {
+  const builtPrograms: Readonly<Record<string, string>> = {
     '/usr/bin/hedgerow': hedgerow,
     '/usr/lib/hedgerow/node': process.execPath,
   };
-  return [built[program] ?? program, ...args];
+  return [builtPrograms[program] ?? program, ...args];
 }
 
 /** As the downward API has it, and nothing of what the test has. */
@@ -155,52 +167,57 @@ function environment(
   );
   // By it the run finds processes that were left behind.
   const runMarkers = Object.entries(process.env).filter(([name]) => name.startsWith('TEST_RUN'));
-  const access = [`KUBERNETES_SERVICE_HOST=${api.address}`, 'KUBERNETES_SERVICE_PORT=6443'];
+  const apiVariables = [`KUBERNETES_SERVICE_HOST=${api.address}`, 'KUBERNETES_SERVICE_PORT=6443'];
   const markerVariables = runMarkers.map(([name, value]) => `${name}=${value}`);
-  return ['env', '-i', 'PATH=/usr/bin:/bin', ...access, ...markerVariables, ...declared];
+  return ['env', '-i', 'PATH=/usr/bin:/bin', ...apiVariables, ...markerVariables, ...declared];
 }
 
-function rights({ securityContext }: Container): readonly string[] {
+function capabilityPrefix({ securityContext }: Container): readonly string[] {
   const added = securityContext.capabilities.add ?? [];
   const set = ['-all', ...added.map((name) => `+${name.toLowerCase()}`)].join(',');
   return ['setpriv', '--no-new-privs', '--inh-caps=-all', `--bounding-set=${set}`];
 }
 
-interface Sources extends Omit<Setting, 'home'> {
-  readonly path: (on: string) => string;
+interface VolumeSources extends Omit<KubeletContext, 'home'> {
+  readonly path: (nodePath: string) => string;
   readonly work: string;
 }
 
 /** The folder or file that is mounted. A Secret is as it is now, which the kubelet looks up at each start. */
-function layVolume(
+function prepareVolume(
   { name, configMap, secret, hostPath }: Volume,
-  { path, work, api, manifests }: Sources,
+  { path, work, api, manifests }: VolumeSources,
 ): string {
   if (hostPath?.type === 'FileOrCreate') return path(hostPath.path);
   const folder = hostPath === undefined ? join(work, name) : path(hostPath.path);
   mkdirSync(folder, { recursive: true, mode: 0o755 });
-  const files = configMap ? (find(manifests, 'ConfigMap', configMap.name).data ?? {}) : {};
+  const files = configMap ? (findManifest(manifests, 'ConfigMap', configMap.name).data ?? {}) : {};
   for (const [file, text] of Object.entries(files)) writeFileSync(join(folder, file), text);
   const token = secret && api.value(secret.secretName, 'token');
   if (token) writeFileSync(join(folder, 'token'), token, { mode: secret.defaultMode });
   return folder;
 }
 
-function launch(cleanup: Cleanup, what: string, program: string, args: readonly string[]): Started {
-  const started = performance.now();
+function launch(
+  cleanup: Cleanup,
+  label: string,
+  program: string,
+  args: readonly string[],
+): RunningContainer {
+  const startMs = performance.now();
   const child = spawn(program, args, { stdio: ['ignore', 'pipe', 'pipe'] });
   const output = { stdout: '', stderr: '' };
   for (const name of ['stdout', 'stderr'] as const)
     child[name].setEncoding('utf8').on('data', (chunk: string) => {
       output[name] += chunk;
     });
-  const ended = new Promise<Ran>((resolve, reject) => {
+  const ended = new Promise<RunResult>((resolve, reject) => {
     child.once('error', reject);
     child.once('close', (code) =>
-      resolve({ code: code ?? -1, ...output, ms: performance.now() - started }),
+      resolve({ code: code ?? -1, ...output, ms: performance.now() - startMs }),
     );
   });
-  cleanup.add(what, async () => {
+  cleanup.add(label, async () => {
     child.kill('SIGKILL');
     await ended;
   });

@@ -10,9 +10,9 @@ import { releaseBuild } from '../support/releases.ts';
 import { requires } from '../support/requires.ts';
 import { mustRun } from '../support/run.ts';
 import { until } from '../support/until.ts';
-import { slowly } from './lab/controlPlane.ts';
+import { afterOneSecond } from './lab/controlPlane.ts';
 import { hedgerowArchive } from './lab/images.ts';
-import { importing, type NodeName } from './lab/lab.ts';
+import { importImageCommand, type NodeName } from './lab/lab.ts';
 import { commandTimeoutMs } from './lab/machine.ts';
 import { labNeeds } from './lab/tools.ts';
 import { sharedLab, timeout } from './sharedLab.ts';
@@ -49,7 +49,11 @@ describe.skipIf(requires({ ...labNeeds, release }))('a Kubernetes cluster', { ti
       const facts = Object.entries({ name, ...wanted }) as [keyof MemberReport, unknown][];
       return all.find((member) => facts.every(([key, value]) => member[key] === value));
     };
-    return until(`${name} has ${JSON.stringify(wanted)}`, () => slowly(look), commandTimeoutMs);
+    return until(
+      `${name} has ${JSON.stringify(wanted)}`,
+      () => afterOneSecond(look),
+      commandTimeoutMs,
+    );
   };
   const clusterId = async (): Promise<string> =>
     JSON.parse(await lab().eventually(`${hedgerowOn('worker-1')} status --json`)).network;
@@ -69,8 +73,10 @@ describe.skipIf(requires({ ...labNeeds, release }))('a Kubernetes cluster', { ti
     if (!existsSync(archive))
       await mustRun(process.execPath, build, { env, timeoutMs: commandTimeoutMs });
     const tags = `localhost/hedgerow:0.1.0 localhost/hedgerow:${release}`;
-    await lab().provision(`${importing(archive)}\nctr --namespace k8s.io images tag ${tags}`);
-    await lab().provision(importing(await hedgerowArchive(join(lab().home, 'images'))));
+    await lab().provision(
+      `${importImageCommand(archive)}\nctr --namespace k8s.io images tag ${tags}`,
+    );
+    await lab().provision(importImageCommand(await hedgerowArchive(join(lab().home, 'images'))));
     await lab().sh(`cp -r ${tree}/deploy/kubernetes old
       sed -i 's/newTag: .*/newTag: ${release}/' old/kustomization.yaml
       sed -i 's/restartPolicy: OnFailure/&\\n      nodeName: worker-3/' old/bootstrap.yaml

@@ -5,10 +5,17 @@ import { tmpdir } from 'node:os';
 import { join, relative } from 'node:path';
 import { beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { requires } from '../support/requires.ts';
-import { containersOf, deploy, find, type Manifest, podOf, render } from './manifests.ts';
-import { clients, schemaOf } from './schemas.ts';
+import {
+  containersOf,
+  deployDir,
+  findManifest,
+  type Manifest,
+  podOf,
+  render,
+} from './manifests.ts';
+import { clientVersions, loadSchemaCheck } from './schemas.ts';
 
-const root = join(deploy, '../..');
+const root = join(deployDir, '../..');
 const { version } = JSON.parse(
   readFileSync(join(root, 'packages/node-agent/package.json'), 'utf8'),
 );
@@ -19,20 +26,20 @@ describe.skipIf(requires({ binaries: ['micromamba'] }))('deploy/kubernetes', () 
   let removal: readonly Manifest[];
   beforeAll(async () => {
     const [all, ...besides] = await Promise.all(
-      ['.', 'removal', 'controller'].map((folder) => render(join(deploy, folder))),
+      ['.', 'removal', 'controller'].map((folder) => render(join(deployDir, folder))),
     );
     manifests = all ?? [];
     removal = besides.flat();
   });
 
-  it.each(Object.keys(clients) as (keyof typeof clients)[])(
+  it.each(Object.keys(clientVersions) as (keyof typeof clientVersions)[])(
     'is valid against the schema of Kubernetes %s',
     async (kubernetes) => {
-      const check = await schemaOf(kubernetes);
+      const check = await loadSchemaCheck(kubernetes);
       const all = [...manifests, ...removal];
       expect(all.length).toBeGreaterThan(14);
       expect(all.flatMap((each) => check(each.kind, each))).toEqual([]);
-      const agent = find(manifests, 'DaemonSet', 'hedgerow');
+      const agent = findManifest(manifests, 'DaemonSet', 'hedgerow');
       const wrong = { ...agent, spec: { ...agent.spec, hostPID: true, selector: 3 } };
       expect(check('DaemonSet', wrong)).toEqual([
         'DaemonSet.spec.selector is no object',
@@ -54,7 +61,7 @@ describe.skipIf(requires({ binaries: ['micromamba'] }))('deploy/kubernetes', () 
         capabilities: { drop: ['ALL'] },
       });
     }
-    const [agent] = podOf(find(manifests, 'DaemonSet', 'hedgerow'))?.containers ?? [];
+    const [agent] = podOf(findManifest(manifests, 'DaemonSet', 'hedgerow'))?.containers ?? [];
     expect(agent?.securityContext.capabilities.add).toEqual(['NET_ADMIN', 'NET_RAW', 'SYS_PTRACE']);
   });
 
@@ -82,7 +89,7 @@ describe.skipIf(requires({ binaries: ['micromamba'] }))('deploy/kubernetes', () 
       )
       .map(({ metadata }) => `${metadata.namespace}/${metadata.name}`);
     expect(elsewhere).toEqual(Array(2).fill('default/hedgerow-controller-events'));
-    expect(find(manifests, 'ClusterRole', 'hedgerow-controller').rules).toMatchObject([
+    expect(findManifest(manifests, 'ClusterRole', 'hedgerow-controller').rules).toMatchObject([
       { resources: ['nodes'], verbs: ['list', 'watch'] },
     ]);
   });
@@ -107,7 +114,7 @@ describe.skipIf(requires({ binaries: ['micromamba'] }))('deploy/kubernetes', () 
     });
     const volumes = [{ name: 'cni-bin', hostPath: { path: '/x' } }];
     const overlay = {
-      resources: [relative(folder, deploy), relative(folder, join(deploy, 'controller'))],
+      resources: [relative(folder, deployDir), relative(folder, join(deployDir, 'controller'))],
       images: [{ name: 'localhost/hedgerow', newName: 'images.example/hedgerow' }],
       configMapGenerator: [
         { name: 'hedgerow-config', behavior: 'merge', literals: ['config.yaml=zone: a'] },
@@ -120,7 +127,7 @@ describe.skipIf(requires({ binaries: ['micromamba'] }))('deploy/kubernetes', () 
     };
     writeFileSync(join(folder, 'kustomization.yaml'), JSON.stringify(overlay));
     const built = await render(folder);
-    expect(podOf(find(built, 'DaemonSet', 'hedgerow'))?.volumes).toContainEqual(
+    expect(podOf(findManifest(built, 'DaemonSet', 'hedgerow'))?.volumes).toContainEqual(
       expect.objectContaining({ hostPath: { path: '/x', type: 'DirectoryOrCreate' } }),
     );
     expect(built.map(({ data }) => data?.['config.yaml'])).toContain('zone: a');

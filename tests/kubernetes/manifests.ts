@@ -7,7 +7,7 @@ import { mustRun } from '../support/run.ts';
 import { kubernetesBin } from './lab/tools.ts';
 
 /** What people apply. */
-export const deploy: string = fileURLToPath(new URL('../../deploy/kubernetes', import.meta.url));
+export const deployDir: string = fileURLToPath(new URL('../../deploy/kubernetes', import.meta.url));
 
 /** An object of Kubernetes, as far as tests look into it. */
 export interface Manifest {
@@ -82,7 +82,7 @@ export interface Volume {
 }
 
 /** Renders a folder by kustomize, as kubectl has it. */
-export async function render(folder: string = deploy): Promise<readonly Manifest[]> {
+export async function render(folder: string = deployDir): Promise<readonly Manifest[]> {
   const { stdout } = await mustRun(join(await kubernetesBin(), 'kubectl'), ['kustomize', folder]);
   return parseManifests(stdout);
 }
@@ -93,7 +93,7 @@ export function parseManifests(text: string): readonly Manifest[] {
 }
 
 /** The one of this kind and name. */
-export function find(manifests: readonly Manifest[], kind: string, name: string): Manifest {
+export function findManifest(manifests: readonly Manifest[], kind: string, name: string): Manifest {
   const found = manifests.find((each) => each.kind === kind && each.metadata.name === name);
   if (found === undefined) throw new Error(`there is no ${kind} ${name}`);
   return found;

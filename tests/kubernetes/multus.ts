@@ -54,8 +54,8 @@ export async function attach(lab: Lab, pod: Pod, selection: Selection): Promise<
   // libcni passes only the capabilities that a plugin declares.
   const runtime = ips !== undefined && plugin.capabilities?.ips ? { runtimeConfig: { ips } } : {};
   const variables = await variablesOf(lab, pod, selection.interface);
-  const call = (verb: string, more: object = {}): Promise<string> => {
-    const config = JSON.stringify({ ...plugin, ...list, ...runtime, ...more });
+  const call = (verb: string, overrides: object = {}): Promise<string> => {
+    const config = JSON.stringify({ ...plugin, ...list, ...runtime, ...overrides });
     const command = `CNI_COMMAND=${verb} ${variables} /opt/cni/bin/${plugin.type}`;
     return lab.node(pod.node).sh(`${command} 2>&1 <<'END'\n${config}\nEND`);
   };

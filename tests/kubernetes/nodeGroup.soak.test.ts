@@ -6,7 +6,7 @@ import { beforeAll, describe, expect, it } from 'vitest';
 import { openPage } from '../callers/docPage.ts';
 import { requires } from '../support/requires.ts';
 import { busyboxImage, hedgerowArchive } from './lab/images.ts';
-import { importing, type Lab, type NodeName } from './lab/lab.ts';
+import { importImageCommand, type Lab, type NodeName } from './lab/lab.ts';
 import { labNeeds } from './lab/tools.ts';
 import { NodeGroup, smallPool } from './nodeGroup.ts';
 import { sharedLab, timeout } from './sharedLab.ts';
@@ -15,7 +15,7 @@ import { hedgerowOn, kubectlHedgerow, startPods } from './workload.ts';
 const page = openPage('how-to/kubernetes.md');
 
 async function install(lab: Lab, deletedMeansDestroyed: boolean): Promise<NodeGroup> {
-  await lab.provision(importing(await hedgerowArchive(join(lab.home, 'images'))));
+  await lab.provision(importImageCommand(await hedgerowArchive(join(lab.home, 'images'))));
   await lab.provision('iptables --policy FORWARD DROP');
   const values = {
     network: {

@@ -3,7 +3,7 @@
 
 import { expect } from 'vitest';
 import type { NodeReport } from '../../packages/node-agent/src/contract/status.ts';
-import { slowly } from './lab/controlPlane.ts';
+import { afterOneSecond } from './lab/controlPlane.ts';
 import { type Lab, type NodeName, nodeNames } from './lab/lab.ts';
 import {
   hedgerowInManager,
@@ -19,7 +19,7 @@ export const smallPool = 'small=10.246.0.0/29,range=10.246.0.2-10.246.0.5';
 const replicas = { shop: 2, db: 4 };
 const serviceAddress = '10.96.0.90';
 /** How long pods may fail to start or talk while every Node looks healthy. */
-const unreportedMs = 240_000;
+const maxUnreportedFailureMs = 240_000;
 
 /** What each tool sets on a Node before it evicts the pods. */
 const cordonCommands = {
@@ -128,22 +128,22 @@ export class NodeGroup {
     expect(new Set(addresses).size).toBe(pods.length);
     for (const { address } of databases) expect(address).toMatch(/^10\.246\.0\.[2-5]$/);
     const client = databases[0] as Pod;
-    const seen = await this.#untilWorks(() =>
+    const sourceAddresses = await this.#untilWorks(() =>
       lab.sh(sourceQueryCommand(client, [...addresses, serviceAddress])),
     );
-    expect(new Set(seen.split('\n'))).toEqual(new Set([client.address]));
+    expect(new Set(sourceAddresses.split('\n'))).toEqual(new Set([client.address]));
     await lab.sh(`${kubectlHedgerow} rollout status daemonset/hedgerow`);
   }
 
-  /** Repeats `attempt` until it succeeds. Fails if it does not for `unreportedMs`, and no Node shows a problem meanwhile. */
+  /** Repeats `attempt` until it succeeds. Fails if it does not for `maxUnreportedFailureMs`, and no Node shows a problem meanwhile. */
   async #untilWorks(attempt: () => Promise<string>): Promise<string> {
     let reportedAtMs = performance.now();
     for (let failures = 1; ; failures += 1) {
       try {
-        return await slowly(attempt);
+        return await afterOneSecond(attempt);
       } catch (cause) {
         if (failures % 5 === 0 && (await this.#problems()) !== '') reportedAtMs = performance.now();
-        if (performance.now() - reportedAtMs > unreportedMs)
+        if (performance.now() - reportedAtMs > maxUnreportedFailureMs)
           throw new Error('Pods cannot start or talk, and no Node shows a problem.', { cause });
       }
     }
@@ -184,7 +184,7 @@ export class NodeGroup {
   }
 }
 
-function workload(kind: string, namespace: string, app: string, more: object): object {
+function workload(kind: string, namespace: string, app: string, extraSpec: object): object {
   const selector = { matchLabels: { app } };
   // Like a log shipper, the DaemonSet stays on a node until its end.
   const tolerations = kind === 'DaemonSet' ? [{ operator: 'Exists' }] : [];
@@ -194,6 +194,6 @@ function workload(kind: string, namespace: string, app: string, more: object): o
     apiVersion: 'apps/v1',
     kind,
     metadata: { name: app, namespace },
-    spec: { selector, template, ...more },
+    spec: { selector, template, ...extraSpec },
   };
 }

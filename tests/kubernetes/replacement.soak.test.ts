@@ -10,7 +10,12 @@ import { type ReleaseBuild, releaseBuild } from '../support/releases.ts';
 import { requires } from '../support/requires.ts';
 import { createHome, hedgerow } from '../support/testNode.ts';
 import { until } from '../support/until.ts';
-import { controlAddress, kubeconfigOf, slowly, startControlPlane } from './lab/controlPlane.ts';
+import {
+  afterOneSecond,
+  controlAddress,
+  kubeconfigOf,
+  startControlPlane,
+} from './lab/controlPlane.ts';
 import { boot, commandTimeoutMs, type Machine } from './lab/machine.ts';
 import { fetchTools, labNeeds } from './lab/tools.ts';
 import { timeout } from './sharedLab.ts';
@@ -41,7 +46,7 @@ describe.skipIf(requires({ ...labNeeds, release }))("the chart's objects", { tim
 
   const sh = (script: string): Promise<string> => control.sh(`cd ${home}\n${script}`);
   const eventually = (script: string): Promise<string> =>
-    until(script, () => slowly(() => sh(script)), commandTimeoutMs);
+    until(script, () => afterOneSecond(() => sh(script)), commandTimeoutMs);
   const keyIn = (name = 'hedgerow-authority'): Promise<string> =>
     sh(`${kubectl} get secret ${name} --output 'jsonpath={.data.authority\\.key}'`);
   /** The manager's first duty. On a node that is no member, it could found a second cluster. */

@@ -10,14 +10,14 @@ import { mustRun } from '../support/run.ts';
 const cacheDir = fileURLToPath(new URL('../../.cache/kubernetes', import.meta.url));
 
 /** Versions of `@kubernetes/client-node`, by the version of Kubernetes that each is for. */
-export const clients = { '1.32': '1.0.0', '1.36': '2.0.2' } as const;
+export const clientVersions = { '1.32': '1.0.0', '1.36': '2.0.2' } as const;
 
 /** Everything that is wrong with an object, a line each. */
 export type Check = (kind: string, value: unknown) => readonly string[];
 
 /** The check for one version of Kubernetes. */
-export async function schemaOf(kubernetes: keyof typeof clients): Promise<Check> {
-  const version = clients[kubernetes];
+export async function loadSchemaCheck(kubernetes: keyof typeof clientVersions): Promise<Check> {
+  const version = clientVersions[kubernetes];
   const folder = join(cacheDir, version);
   if (!existsSync(folder)) await fetchClient(version, folder);
   const models = join(folder, 'package/dist/gen/models');
@@ -35,12 +35,12 @@ export async function schemaOf(kubernetes: keyof typeof clients): Promise<Check>
 
 async function fetchClient(version: string, folder: string): Promise<void> {
   mkdirSync(dirname(folder), { recursive: true });
-  const aside = mkdtempSync(`${folder}.`);
+  const tempDir = mkdtempSync(`${folder}.`);
   const options = { timeoutMs: 300_000 };
   const packArgs = ['pack', '--silent', `@kubernetes/client-node@${version}`];
-  const { stdout } = await mustRun('npm', [...packArgs, '--pack-destination', aside], options);
-  await mustRun('tar', ['-xzf', join(aside, stdout.trim()), '-C', aside], options);
-  moveIntoCache(aside, folder);
+  const { stdout } = await mustRun('npm', [...packArgs, '--pack-destination', tempDir], options);
+  await mustRun('tar', ['-xzf', join(tempDir, stdout.trim()), '-C', tempDir], options);
+  moveIntoCache(tempDir, folder);
 }
 
 /** By name: the type, and whether it has to be there. */
@@ -56,7 +56,7 @@ function parseFields(text: string): Fields {
 }
 
 /** What a value of a plain type is in JSON. */
-const plain: Readonly<Record<string, readonly string[]>> = {
+const primitiveTypes: Readonly<Record<string, readonly string[]>> = {
   string: ['string'],
   Date: ['string'],
   number: ['number'],
@@ -67,30 +67,34 @@ const plain: Readonly<Record<string, readonly string[]>> = {
 function problems(
   type: string,
   value: unknown,
-  at: string,
+  path: string,
   fieldsOf: (type: string) => Fields,
 ): readonly string[] {
-  const allowed = plain[type];
+  const allowed = primitiveTypes[type];
   if (allowed !== undefined)
-    return allowed.includes(typeof value) ? [] : [`${at}: ${JSON.stringify(value)} is no ${type}`];
-  const each = /^Array<(.*)>$/.exec(type)?.[1];
-  if (each !== undefined) {
-    if (!Array.isArray(value)) return [`${at} is no list`];
-    return value.flatMap((item, index) => problems(each, item, `${at}[${index}]`, fieldsOf));
+    return allowed.includes(typeof value)
+      ? []
+      : [`${path}: ${JSON.stringify(value)} is no ${type}`];
+  const itemType = /^Array<(.*)>$/.exec(type)?.[1];
+  if (itemType !== undefined) {
+    if (!Array.isArray(value)) return [`${path} is no list`];
+    return value.flatMap((item, index) => problems(itemType, item, `${path}[${index}]`, fieldsOf));
   }
-  if (typeof value !== 'object' || value === null) return [`${at} is no object`];
+  if (typeof value !== 'object' || value === null) return [`${path} is no object`];
   const entries = Object.entries(value);
-  const mapped = /^\{ \[key: string\]: (.*); \}$/.exec(type)?.[1];
-  if (mapped !== undefined)
-    return entries.flatMap(([name, item]) => problems(mapped, item, `${at}.${name}`, fieldsOf));
+  const valueType = /^\{ \[key: string\]: (.*); \}$/.exec(type)?.[1];
+  if (valueType !== undefined)
+    return entries.flatMap(([name, item]) =>
+      problems(valueType, item, `${path}.${name}`, fieldsOf),
+    );
   const fields = fieldsOf(type);
   const missing = [...fields].filter(([name, { isNeeded }]) => isNeeded && !(name in value));
   return [
-    ...missing.map(([name]) => `${at} lacks ${name}`),
+    ...missing.map(([name]) => `${path} lacks ${name}`),
     ...entries.flatMap(([name, item]) => {
       const field = fields.get(name);
-      if (field === undefined) return [`${at}.${name} is not known`];
-      return problems(field.type, item, `${at}.${name}`, fieldsOf);
+      if (field === undefined) return [`${path}.${name} is not known`];
+      return problems(field.type, item, `${path}.${name}`, fieldsOf);
     }),
   ];
 }

@@ -3,11 +3,16 @@
 import { cpSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeAll, expect, it } from 'vitest';
-import { type Controller, installController, layNodeRoot, readme } from '../examples/controller.ts';
+import {
+  type Controller,
+  createNodeRootfs,
+  installController,
+  readme,
+} from '../examples/controller.ts';
 import { ControllerClient } from '../examples/controllerClient.ts';
 import { controlAddress } from './lab/controlPlane.ts';
 import { imageArchive } from './lab/images.ts';
-import { importing, type Lab, type NodeName, nodeNames } from './lab/lab.ts';
+import { importImageCommand, type Lab, type NodeName, nodeNames } from './lab/lab.ts';
 import { timeout } from './sharedLab.ts';
 import { podsOf } from './workload.ts';
 
@@ -19,7 +24,7 @@ export function testStatefulSet(lab: () => Lab): void {
   let client: ControllerClient;
   const pods = () => podsOf(lab(), 'wireguard');
 
-  async function losesNothingDuring(script: string): Promise<void> {
+  async function expectNoLossDuring(script: string): Promise<void> {
     await client.during(async () => {
       await lab().sh(script);
       await lab().eventually(allReady);
@@ -33,7 +38,7 @@ export function testStatefulSet(lab: () => Lab): void {
     lab().control.start('bash', [join(import.meta.dirname, 'lab/dns.sh'), controlAddress]);
     controller = await installController(lab().home);
     const image = await buildImage(controller, join(lab().home, 'controller'));
-    await Promise.all(nodeNames.map((name) => lab().node(name).sh(importing(image))));
+    await Promise.all(nodeNames.map((name) => lab().node(name).sh(importImageCommand(image))));
     for (const node of nodeNames) await addVolume(lab(), node, node);
   }, timeout);
 
@@ -49,24 +54,24 @@ export function testStatefulSet(lab: () => Lab): void {
     const service = await lab().sh("kubectl get service/wireguard -o 'jsonpath={.spec.clusterIP}'");
     const enter = ['nsenter', `--target=${lab().node('worker-1').pid}`, '--net'];
     client = new ControllerClient(enter, [service], controller.token);
-    await losesNothingDuring(wait);
+    await expectNoLossDuring(wait);
   });
 
   it('loses no peer in a rolling update', () =>
-    losesNothingDuring(`kubectl rollout restart statefulset/ctl
+    expectNoLossDuring(`kubectl rollout restart statefulset/ctl
       kubectl rollout status statefulset/ctl`));
 
   it.each([0, 1, 2])('loses no peer when ctl-%i loses its volume', async (at) => {
     const pod = `ctl-${at}`;
     await addVolume(lab(), (await pods())[at]?.node as NodeName, `new-${pod}`);
-    await losesNothingDuring(readme.after('the new pod is ready:').replaceAll('ctl-0', pod));
+    await expectNoLossDuring(readme.after('the new pod is ready:').replaceAll('ctl-0', pod));
     expect(await lab().sh(`kubectl get pvc/state-${pod}`)).toContain(`new-${pod}`);
   });
 
   it('loses no peer in a full stop, after which the pods have other addresses', async () => {
     const addresses = async () => (await pods()).map(({ address }) => address);
     const before = await addresses();
-    await losesNothingDuring(`kubectl scale statefulset/ctl --replicas 0
+    await expectNoLossDuring(`kubectl scale statefulset/ctl --replicas 0
       kubectl wait --for delete --timeout 9m pod/ctl-{0,1,2}
       kubectl scale statefulset/ctl --replicas 3`);
     expect((await addresses()).filter((address) => before.includes(address))).toEqual([]);
@@ -81,7 +86,7 @@ export function testStatefulSet(lab: () => Lab): void {
 
 /** Builds the image with the user and the command of the Dockerfile, because the lab has no Docker. */
 async function buildImage(controller: Controller, folder: string): Promise<string> {
-  await layNodeRoot(join(folder, 'root'));
+  await createNodeRootfs(join(folder, 'root'));
   cpSync(controller.folder, join(folder, 'root/app'), { recursive: true });
   const dockerfile = readFileSync(join(controller.folder, 'Dockerfile'), 'utf8');
   return imageArchive(folder, 'localhost/wireguard-controller:1', {

@@ -4,15 +4,15 @@ import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { requires } from '../support/requires.ts';
 import { hedgerowArchive } from './lab/images.ts';
-import { addressOf, importing, nodeNames, remoteAddress } from './lab/lab.ts';
+import { addressOf, importImageCommand, nodeNames, remoteAddress } from './lab/lab.ts';
 import { labNeeds } from './lab/tools.ts';
 import { sharedLab, timeout } from './sharedLab.ts';
 import {
   expectConnected,
   hedgerowOn,
   kubectlHedgerow,
+  observedSources,
   type Pod,
-  sourcesSeen,
   startPods,
 } from './workload.ts';
 
@@ -42,7 +42,7 @@ describe.skipIf(requires(needs))('Kubernetes on two subnets', { timeout }, () =>
   }
 
   it('connects the pods of all nodes, with their own source addresses', async () => {
-    await lab().provision(importing(await hedgerowArchive(join(lab().home, 'images'))));
+    await lab().provision(importImageCommand(await hedgerowArchive(join(lab().home, 'images'))));
     await lab().sh(`kubectl apply -f deploy/kubernetes/namespace.yaml
       helm install hedgerow deploy/helm --namespace hedgerow
       ${kubectlHedgerow} rollout status daemonset/hedgerow`);
@@ -59,7 +59,10 @@ describe.skipIf(requires(needs))('Kubernetes on two subnets', { timeout }, () =>
       namespace: 'kube-system',
       ports: [{ containerPort: 80, hostPort: 8080 }],
     });
-    const seen = await sourcesSeen(lab(), pods[0], ['10.96.0.80', `${addressOf('worker-2')}:8080`]);
+    const seen = await observedSources(lab(), pods[0], [
+      '10.96.0.80',
+      `${addressOf('worker-2')}:8080`,
+    ]);
     expect(seen).toEqual([pods[0].address, remoteAddress]);
     const { tunnel } = JSON.parse(await lab().sh(`${hedgerowOn('worker-1')} status --json`));
     const get = (target: string): string => `curl -fsS -m 30 ${target}/cgi-bin/source`;
@@ -86,7 +89,10 @@ describe.skipIf(requires(needs))('Kubernetes on two subnets', { timeout }, () =>
     for (const name of nodeNames) void lab().node(name).start('sh', ['-c', standIn]);
     await lab().sh(`${kubectlHedgerow} rollout status daemonset/hedgerow`);
     expect(await seenByRouter()).not.toContain('GET /cgi-bin/source');
-    const seen = await sourcesSeen(lab(), pods[0], ['10.96.0.80', `${addressOf('worker-2')}:8080`]);
+    const seen = await observedSources(lab(), pods[0], [
+      '10.96.0.80',
+      `${addressOf('worker-2')}:8080`,
+    ]);
     expect(seen).toEqual([pods[0].address, remoteAddress]);
     const report = await lab().eventually(`${hedgerowOn('worker-1')} doctor`);
     expect(report).toContain('on worker-2 answers through wireguard');

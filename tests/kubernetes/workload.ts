@@ -78,7 +78,7 @@ export function sourceQueryCommand({ name, namespace }: Pod, targets: readonly s
 }
 
 /** The answers to `sourceQueryCommand`. Waits for routes and Services. */
-export async function sourcesSeen(
+export async function observedSources(
   lab: Lab,
   pod: Pod,
   targets: readonly string[],
@@ -91,7 +91,7 @@ export async function expectConnected(lab: Lab, pods: readonly Pod[]): Promise<v
   const addresses = pods.map(({ address }) => address);
   expect(new Set(addresses).size).toBe(pods.length);
   for (const pod of pods)
-    expect(await sourcesSeen(lab, pod, addresses)).toEqual(addresses.map(() => pod.address));
+    expect(await observedSources(lab, pod, addresses)).toEqual(addresses.map(() => pod.address));
 }
 
 /** The command that runs `hedgerow` in the agent's pod on this node. */

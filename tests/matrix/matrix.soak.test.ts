@@ -10,7 +10,7 @@ import { requires } from '../support/requires.ts';
 import { breakages } from './breakages.ts';
 import { drawRows, type Row } from './rows.ts';
 import { runtimes } from './runtimes.ts';
-import { createSite, type Member, type Site, type Source } from './site.ts';
+import { createSite, type DownloadSource, type Member, type Site } from './site.ts';
 
 const seed = Number(process.env['MATRIX_SEED'] ?? 1);
 const needs = {
@@ -50,7 +50,7 @@ async function expectTraffic(
   }
 }
 
-async function expectNoTraffic(member: Member, { urls, md5 }: Source): Promise<void> {
+async function expectNoTraffic(member: Member, { urls, md5 }: DownloadSource): Promise<void> {
   const scripts = urls.map((url) => `if ${download(url, md5, 3)}; then echo "${url}"; fi`);
   expect(await member.inContainer(scripts.join('\n')), 'downloads on a broken path').toBe('');
 }

@@ -4,14 +4,14 @@ import { randomBytes } from 'node:crypto';
 import { isIPv6 } from 'node:net';
 import type { Cleanup } from '../support/cleanup.ts';
 import { addNamespace, type Host, ip } from '../support/namespaces.ts';
-import { forward, shellIn } from '../support/subnets.ts';
+import { enableForwarding, shellIn } from '../support/subnets.ts';
 import { until } from '../support/until.ts';
 import type { Underlay } from './underlays.ts';
 
 /** Without this setting, a veth passes unsegmented packets that exceed its MTU. */
-const realSizes = 'gso_max_segs 1';
+const noSegmentOffload = 'gso_max_segs 1';
 
-const onLink = (address: string): string =>
+const withPrefixLength = (address: string): string =>
   isIPv6(address) ? `${address}/64 nodad` : `${address}/24`;
 
 /** Resolves to the namespaces of the two hosts and the server. */
@@ -23,7 +23,7 @@ export async function createNetwork(
   const router = await addNamespace(`${tag}-router`, cleanup);
   await shellIn(
     router,
-    `${forward}
+    `${enableForwarding}
     ip link add lan up type bridge
     nft 'table inet underlay {\n${underlay.routerChains ?? ''}\n}'`,
   );
@@ -31,17 +31,17 @@ export async function createNetwork(
   async function connect(n: number, link: Pick<Underlay, 'mtu' | 'isOneLink'>): Promise<Host> {
     const machine = await addNamespace(`${tag}-${n}`, cleanup);
     const { own, gateway } = underlay.addresses(n);
-    const sizes = `mtu ${link.mtu ?? 1500} ${realSizes}`;
+    const sizes = `mtu ${link.mtu ?? 1500} ${noSegmentOffload}`;
     await shellIn(
       router,
       `ip link add port${n} up ${sizes} type veth peer name eth0 ${sizes} netns ${machine.name}
       ip link set port${n} ${link.isOneLink ? 'master lan' : 'nomaster'}
-      ip address replace ${onLink(gateway)} dev ${link.isOneLink ? 'lan' : `port${n}`}`,
+      ip address replace ${withPrefixLength(gateway)} dev ${link.isOneLink ? 'lan' : `port${n}`}`,
     );
     await shellIn(
       machine,
       `sysctl -qw net.ipv4.conf.all.rp_filter=1 net.ipv4.ip_forward=0
-      ip address add ${onLink(own)} dev eth0
+      ip address add ${withPrefixLength(own)} dev eth0
       ip link set eth0 up
       ip route add default via ${gateway}`,
     );

@@ -23,14 +23,14 @@ import { connectDockerIpv6, runtimes } from './runtimes.ts';
 import { underlays } from './underlays.ts';
 
 /** A web server with a file of random bytes. */
-export interface Source {
+export interface DownloadSource {
   /** The file has one URL for each way of addressing the server. */
   readonly urls: readonly string[];
   readonly md5: string;
 }
 
 /** A host and the web server in its container. */
-export interface Member extends Source {
+export interface Member extends DownloadSource {
   readonly name: string;
   readonly host: BareHost;
   inContainer(script: string): Promise<string>;
@@ -39,7 +39,7 @@ export interface Member extends Source {
 /** The machines of one row. */
 export interface Site {
   readonly members: readonly [Member, Member];
-  readonly server: Source;
+  readonly server: DownloadSource;
 }
 
 const fileBytes = 5_000_000;
@@ -67,15 +67,15 @@ async function startContainer(row: Row, name: string, host: BareHost): Promise<M
   return { name, host, inContainer, urls, md5: sum.slice(0, 32) };
 }
 
-function startServer(cleanup: Cleanup, on: Host): Source {
+function startServer(cleanup: Cleanup, lanHost: Host): DownloadSource {
   const folder = createHome(cleanup);
   const file = randomBytes(fileBytes);
   writeFileSync(join(folder, 'file'), file);
   // The PID namespace also ends the children that still serve a stalled download.
   const httpd = ['unshare', '--pid', '--kill-child', 'busybox', 'httpd', '-f', '-h', folder];
-  const server = spawn('env', [...on.enter, ...httpd], { stdio: 'ignore' });
+  const server = spawn('env', [...lanHost.enter, ...httpd], { stdio: 'ignore' });
   cleanup.add('the web server', () => server.kill('SIGKILL'));
-  return { urls: [urlOf(on.address)], md5: createHash('md5').update(file).digest('hex') };
+  return { urls: [urlOf(lanHost.address)], md5: createHash('md5').update(file).digest('hex') };
 }
 
 /** `debian` is the path of the package. Rejects if any command fails, including `up`. */
@@ -85,8 +85,8 @@ export async function createSite(cleanup: Cleanup, row: Row, debian: string): Pr
   const [first, second, outside] = await createNetwork(cleanup, underlay);
   const server = startServer(cleanup, outside);
 
-  async function boot(name: string, on: Host): Promise<BareHost> {
-    const options = { name, on, home, debian, extraPackages: networkPackages };
+  async function boot(name: string, lanHost: Host): Promise<BareHost> {
+    const options = { name, on: lanHost, home, debian, extraPackages: networkPackages };
     return createBareHost(cleanup, { ...options, runtimes: runtimes[row.runtime].installed });
   }
 

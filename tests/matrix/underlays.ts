@@ -20,7 +20,7 @@ export interface Underlay {
   upOptions?(n: number): string;
 }
 
-const subnetEach: Underlay['addresses'] = (n) => ({
+const subnetPerMachine: Underlay['addresses'] = (n) => ({
   own: `198.18.${n}.2`,
   gateway: `198.18.${n}.1`,
 });
@@ -43,13 +43,14 @@ export type UnderlayName = 'one-link' | 'routed' | 'nat' | 'vpn' | 'ipv6-only' |
 
 export const underlays: Record<UnderlayName, Underlay> = {
   'one-link': {
-    addresses: (n) => (n === 3 ? subnetEach(n) : { own: `198.18.0.1${n}`, gateway: '198.18.0.1' }),
+    addresses: (n) =>
+      n === 3 ? subnetPerMachine(n) : { own: `198.18.0.1${n}`, gateway: '198.18.0.1' },
     isOneLink: true,
   },
-  routed: { addresses: subnetEach },
+  routed: { addresses: subnetPerMachine },
   // Each host is reachable only at a public address that none of its interfaces has.
   nat: {
-    addresses: subnetEach,
+    addresses: subnetPerMachine,
     routerChains: `chain inbound {
         type nat hook prerouting priority dstnat
         ip daddr { 198.18.1.2, 198.18.2.2 } drop
@@ -63,7 +64,7 @@ export const underlays: Record<UnderlayName, Underlay> = {
   },
   // The router passes only WireGuard between the hosts, so a download that bypasses the VPN fails.
   vpn: {
-    addresses: subnetEach,
+    addresses: subnetPerMachine,
     routerChains: `chain only_vpn {
         type filter hook forward priority filter
         udp dport 51820 accept
@@ -79,7 +80,7 @@ export const underlays: Record<UnderlayName, Underlay> = {
   },
   // The router does not tell the server that its packets are too large.
   'small-mtu': {
-    addresses: subnetEach,
+    addresses: subnetPerMachine,
     mtu: 1400,
     routerChains: `chain no_icmp {
         type filter hook output priority filter

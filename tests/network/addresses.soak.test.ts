@@ -4,12 +4,12 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { decodeToken } from '../../packages/node-agent/src/identity/token/index.ts';
 import type { AgentProcess } from '../support/agentProcess.ts';
 import { createCleanup } from '../support/cleanup.ts';
-import { cutOff, type HostNode, timing } from '../support/hostCluster.ts';
+import { cutOff, type HostNode, shortTimerFlags } from '../support/hostCluster.ts';
 import { createLan, type Host, ip, type Lan } from '../support/namespaces.ts';
 import { formCluster } from '../support/processCluster.ts';
 import { requires } from '../support/requires.ts';
 import { createHome, createNode, hedgerow } from '../support/testNode.ts';
-import { unitRights } from '../support/unitRights.ts';
+import { unitCapabilities } from '../support/unitRights.ts';
 import { until } from '../support/until.ts';
 
 const blocked = requires({ root: true, netns: true, binaries: ['ip', 'nft', 'setpriv', hedgerow] });
@@ -23,12 +23,12 @@ describe.skipIf(blocked)('hosts that detect their own addresses', () => {
 
   async function addNode(name: string, address: string): Promise<HostNode> {
     const host = await lan.addHost(name, address);
-    const enter = [...host.enter, ...unitRights()];
+    const enter = [...host.enter, ...unitCapabilities()];
     const node = await createNode(cleanup, home, name, enter, '');
     const made: HostNode = {
       ...{ name, node, host, id: '', agent: undefined as never },
       async start(...args) {
-        made.agent = node.start(...timing, '--routes', 'host-gw', ...args);
+        made.agent = node.start(...shortTimerFlags, '--routes', 'host-gw', ...args);
       },
     };
     nodes.push(made);

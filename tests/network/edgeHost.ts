@@ -10,11 +10,11 @@ import {
 import { testInputs, testPools } from '../../packages/node-agent/src/host/network/testKernel.ts';
 import type { Cleanup } from '../support/cleanup.ts';
 import { addNamespace, type Namespace } from '../support/namespaces.ts';
-import { forward, shellIn } from '../support/subnets.ts';
+import { enableForwarding, shellIn } from '../support/subnets.ts';
 import { untilReached } from './routedCluster.ts';
 
 /** A machine or container, with its IPv4 and IPv6 address. */
-export interface Attached extends Namespace {
+export interface AttachedNamespace extends Namespace {
   readonly addresses: readonly [string, string];
 }
 
@@ -22,7 +22,12 @@ export interface Attached extends Namespace {
 export interface EdgeHost extends Namespace {
   readonly kernel: KernelAccess;
   /** Connects a namespace to `link`, which is a bridge if its name begins with `br-`. The host has address 1 of both networks. */
-  attach(link: string, four: string, six: string, last?: number): Promise<Attached>;
+  attach(
+    link: string,
+    ipv4Base: string,
+    ipv6Base: string,
+    hostPart?: number,
+  ): Promise<AttachedNamespace>;
   /** Returns what an agent on this host would compute its state from. */
   inputs(changes?: Partial<KernelInputs>): Promise<KernelInputs>;
 }
@@ -39,22 +44,22 @@ export const edgePools: readonly string[] = [
 export async function createEdgeHost(cleanup: Cleanup): Promise<EdgeHost> {
   let count = 0;
   async function add(): Promise<Namespace> {
-    const made = await addNamespace(`hg-edge-${process.pid}-${count++}`, cleanup);
+    const namespace = await addNamespace(`hg-edge-${process.pid}-${count++}`, cleanup);
     await shellIn(
-      made,
+      namespace,
       'sysctl -qw net.ipv6.conf.default.accept_dad=0 net.ipv4.conf.all.rp_filter=0 net.ipv4.conf.default.rp_filter=0',
     );
-    return made;
+    return namespace;
   }
   const host = await add();
-  await shellIn(host, forward);
+  await shellIn(host, enableForwarding);
   const run: KernelAccess['run'] = (program, args, input) =>
     realKernel.run('nsenter', [`--net=${host.path}`, program, ...args], input);
   const readIp: KernelAccess['readIp'] = (args, input) => run('ip', args, input);
   return {
     ...host,
     kernel: { ...realKernel, run, readIp, readFile: () => '' },
-    async attach(link, four, six, last = 2) {
+    async attach(link, ipv4Base, ipv6Base, hostPart = 2) {
       const other = await add();
       const port = link.startsWith('br-') ? `port${count}` : link;
       const bridge = `ip link show ${link} || ip link add ${link} address 02:00:00:00:00:01 up type bridge; ip link set ${port} master ${link}`;
@@ -62,16 +67,16 @@ export async function createEdgeHost(cleanup: Cleanup): Promise<EdgeHost> {
         host,
         `ip link add ${port} up type veth peer name eth0 netns ${other.name}
         ${port === link ? '' : bridge}
-        ip address replace ${four}.1/24 dev ${link}; ip address replace ${six}::1/120 dev ${link}`,
+        ip address replace ${ipv4Base}.1/24 dev ${link}; ip address replace ${ipv6Base}::1/120 dev ${link}`,
       );
       await shellIn(
         other,
         `ip link set eth0 up
-        ip address add ${four}.${last}/24 dev eth0; ip address add ${six}::${last}/120 dev eth0
-        ip route add default via ${four}.1; ip route add default via ${six}::1`,
+        ip address add ${ipv4Base}.${hostPart}/24 dev eth0; ip address add ${ipv6Base}::${hostPart}/120 dev eth0
+        ip route add default via ${ipv4Base}.1; ip route add default via ${ipv6Base}::1`,
       );
-      await untilReached(other, { addresses: [`${four}.1`, `${six}::1`] });
-      return { ...other, addresses: [`${four}.${last}`, `${six}::${last}`] };
+      await untilReached(other, { addresses: [`${ipv4Base}.1`, `${ipv6Base}::1`] });
+      return { ...other, addresses: [`${ipv4Base}.${hostPart}`, `${ipv6Base}::${hostPart}`] };
     },
     async inputs(changes) {
       return testInputs({

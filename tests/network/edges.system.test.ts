@@ -17,13 +17,13 @@ import {
 } from '../../packages/node-agent/src/host/network/index.ts';
 import { testInputs, testPools } from '../../packages/node-agent/src/host/network/testKernel.ts';
 import { createCleanup } from '../support/cleanup.ts';
-import { echoesIn } from '../support/echoes.ts';
+import { readEchoCount } from '../support/echoes.ts';
 import type { Namespace } from '../support/namespaces.ts';
 import { releaseBuild } from '../support/releases.ts';
 import { requires } from '../support/requires.ts';
 import { shellIn } from '../support/subnets.ts';
 import { createHome } from '../support/testNode.ts';
-import { type Attached, createEdgeHost, type EdgeHost, edgePools } from './edgeHost.ts';
+import { type AttachedNamespace, createEdgeHost, type EdgeHost, edgePools } from './edgeHost.ts';
 
 const needs = { root: true, netns: true, binaries: ['nft', 'iptables', 'ping'] };
 /** 0.4.0, the last release that wrote its rules into the shared chains. */
@@ -32,21 +32,21 @@ const device = 'hedgerowabcdef';
 const remote = ['10.0.128.2', 'fd00:a::8002'] as const;
 
 /** Counts the addresses at which a ping arrives, whether or not it is answered. */
-async function reached(from: Namespace, to: Attached): Promise<number> {
-  const before = await echoesIn(to);
+async function reached(from: Namespace, to: AttachedNamespace): Promise<number> {
+  const before = await readEchoCount(to);
   await shellIn(from, `${to.addresses.map((each) => `ping -c 1 -W 0.2 ${each} &`).join(' ')} wait`);
-  return (await echoesIn(to)) - before;
+  return (await readEchoCount(to)) - before;
 }
-const expectOpen = (from: Namespace, to: Attached) =>
+const expectOpen = (from: Namespace, to: AttachedNamespace) =>
   expect.poll(() => reached(from, to), { timeout: 60_000 }).toBe(2);
-const expectClosed = async (from: Namespace, to: Attached) =>
+const expectClosed = async (from: Namespace, to: AttachedNamespace) =>
   expect(await reached(from, to)).toBe(0);
 
 describe.skipIf(requires(needs))("the agent's firewall rules", () => {
   const cleanup = createCleanup();
   let host: EdgeHost;
-  let neighbour: Attached, storage: Attached, guest: Attached;
-  let web: Attached, sibling: Attached, db: Attached;
+  let neighbour: AttachedNamespace, storage: AttachedNamespace, guest: AttachedNamespace;
+  let web: AttachedNamespace, sibling: AttachedNamespace, db: AttachedNamespace;
   const sh = (script: string) => shellIn(host, script);
   const inBoth = (rule: string) => sh(`iptables ${rule}; ip6tables ${rule}`);
 
@@ -142,7 +142,7 @@ describe.skipIf(requires(needs))("the agent's firewall rules", () => {
     const probeRoutes = ['10.0.128.0/24', 'fd00:a::8000/120'].map((prefix) =>
       route(prefix, 'birch', '192.0.2.2'),
     );
-    let birch: Attached;
+    let birch: AttachedNamespace;
 
     beforeAll(async () => {
       await apply();
@@ -205,7 +205,7 @@ describe.skipIf(requires(needs))("the agent's firewall rules", () => {
     });
 
     test('once birch is removed, only its answers to the hold-down probe pass', async () => {
-      const self: Attached = { ...host, addresses: ['10.0.1.1', 'fd00:a::101'] };
+      const self: AttachedNamespace = { ...host, addresses: ['10.0.1.1', 'fd00:a::101'] };
       const paths = [
         [birch, web],
         [birch, self],
@@ -241,8 +241,8 @@ describe.skipIf(requires(needs))("the agent's firewall rules", () => {
         [guest, db],
       ] as const;
       await expectOpen(web, storage);
-      const lost = async () => (await echoesIn(web, 'Out')) - (await echoesIn(storage));
-      const before = [await lost(), await echoesIn(db)];
+      const lost = async () => (await readEchoCount(web, 'Out')) - (await readEchoCount(storage));
+      const before = [await lost(), await readEchoCount(db)];
       const pings = flows.flatMap(([from, to]) =>
         to.addresses.map((address) =>
           spawn('nsenter', [`--net=${from.path}`, 'ping', '-i', '0.002', address], {
@@ -266,7 +266,7 @@ describe.skipIf(requires(needs))("the agent's firewall rules", () => {
         await Promise.all(ended);
       }
       expect(await sh('iptables -S FORWARD')).toContain(`-j ${device}-forward`);
-      expect([await lost(), await echoesIn(db)]).toEqual(before);
+      expect([await lost(), await readEchoCount(db)]).toEqual(before);
     },
     1_200_000,
   );
@@ -274,13 +274,15 @@ describe.skipIf(requires(needs))("the agent's firewall rules", () => {
 
 async function untilSent(senders: readonly Namespace[]): Promise<void> {
   for (const sender of senders) {
-    const sent = await echoesIn(sender, 'Out');
-    await expect.poll(() => echoesIn(sender, 'Out'), { timeout: 60_000 }).toBeGreaterThan(sent + 4);
+    const sent = await readEchoCount(sender, 'Out');
+    await expect
+      .poll(() => readEchoCount(sender, 'Out'), { timeout: 60_000 })
+      .toBeGreaterThan(sent + 4);
   }
 }
 
 /** Sends what the hold-down probe sends, and expects "port unreachable". */
-async function expectProbeAnswers(from: Namespace, to: Attached): Promise<void> {
+async function expectProbeAnswers(from: Namespace, to: AttachedNamespace): Promise<void> {
   for (const address of to.addresses) {
     const probe = `exec 3<>/dev/udp/${address}/9; echo >&3; read -t 60 -u 3`;
     expect(await shellIn(from, `bash -c '${probe}' 2>&1 || :`)).toContain('Connection refused');

@@ -12,10 +12,10 @@ import { shellIn } from '../support/subnets.ts';
 import { until } from '../support/until.ts';
 import { startFrr } from './frr.ts';
 import {
+  addressInReserve,
   createRoutedCluster,
   doctor,
   holdings,
-  inReserve,
   type Member,
   type Pod,
   type RoutedCluster,
@@ -101,7 +101,7 @@ describe.skipIf(blocked)('routes: export', () => {
   });
 
   test('no prefix has two paths after the reserve of a stopped agent is reclaimed', async () => {
-    const [address, { member }] = [await inReserve(c), await c.agent.status()];
+    const [address, { member }] = [await addressInReserve(c), await c.agent.status()];
     await c.agent.kill();
     await until(
       'the reserve is reclaimed',

@@ -2,7 +2,7 @@
 
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { createCleanup } from '../support/cleanup.ts';
-import { createLan, ip, type Namespace, pings } from '../support/namespaces.ts';
+import { canPing, createLan, ip, type Namespace } from '../support/namespaces.ts';
 import { requires } from '../support/requires.ts';
 import { mustRun, run } from '../support/run.ts';
 import { createHome, createNode, hedgerow, type TestNode } from '../support/testNode.ts';
@@ -74,7 +74,7 @@ describe.skipIf(requires({ root: true, netns: true, binaries }))('doctor and a f
   const inHost = (...words: readonly string[]): string[] => ['netns', 'exec', host.name, ...words];
   const type = (script: string) => mustRun('ip', inHost('sh', '-ec', script));
   const untilAllPass = () =>
-    Promise.all(targets.map((to) => until(`${to} answers`, () => pings(sender, to))));
+    Promise.all(targets.map((to) => until(`${to} answers`, () => canPing(sender, to))));
 
   async function findings(): Promise<readonly Finding[]> {
     const places = ['--state', node.place.stateDir, '--run', node.place.runDir];
@@ -119,7 +119,7 @@ describe.skipIf(requires({ root: true, netns: true, binaries }))('doctor and a f
       const wrong = (await findings()).filter(({ level }) => level !== 'ok');
       expect(wrong.map(({ level }) => level)).toEqual(levels.filter((level) => level !== 'ok'));
       const dropped = targets.filter((_, at) => levels[at] !== 'ok');
-      for (const to of dropped) expect(await pings(sender, to)).toBe(false);
+      for (const to of dropped) expect(await canPing(sender, to)).toBe(false);
       for (const { todo = '' } of wrong) await type(todo.replace(/^.*at each boot: /, ''));
       await untilAllPass();
       if (wrong.length > 0) expect(await findings()).toMatchObject([{ level: 'ok' }]);

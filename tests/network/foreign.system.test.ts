@@ -4,10 +4,10 @@ import type { Status } from '@hedgerow/node-agent';
 import { afterEach, describe, expect, it } from 'vitest';
 import { createCleanup } from '../support/cleanup.ts';
 import { addressOf, callCni } from '../support/cni.ts';
-import { createLan, type Host, ip, pings } from '../support/namespaces.ts';
+import { canPing, createLan, type Host, ip } from '../support/namespaces.ts';
 import { requires } from '../support/requires.ts';
 import { createHome, createNode, hedgerowIpam } from '../support/testNode.ts';
-import { unitRights } from '../support/unitRights.ts';
+import { unitCapabilities } from '../support/unitRights.ts';
 import { until } from '../support/until.ts';
 
 const blocked = requires({
@@ -38,12 +38,12 @@ describe.skipIf(blocked)('foreign machines on the LAN', () => {
     await give(printer, '2001:db8:35::2/64');
     await give(quiet, '2001:db8:35::3/64');
     for (const address of ['203.0.113.2', '2001:db8:35::2'])
-      await until('the printer answers', () => pings(host, address));
+      await until('the printer answers', () => canPing(host, address));
     const node = await createNode(
       cleanup,
       createHome(cleanup),
       'a',
-      [...host.enter, ...unitRights()],
+      [...host.enter, ...unitCapabilities()],
       '/ip4/203.0.113.200/tcp/4710',
     );
     await node.init(
@@ -103,7 +103,7 @@ describe.skipIf(blocked)('foreign machines on the LAN', () => {
 
     // A machine appears on that address.
     await give(quiet, '203.0.113.100/24');
-    await until('the host reaches it', () => pings(host, '203.0.113.100'));
+    await until('the host reaches it', () => canPing(host, '203.0.113.100'));
     await untilForeign('203.0.113.100');
     await until('the alarm is raised', async () =>
       /ALARMS\n {2}! duplicate: 203\.0\.113\.100 is in use twice: by the container c1/.test(

@@ -11,8 +11,8 @@ import {
   heal,
   ownersOf,
   untilGuardedByAllOthers,
-  untilOneMap,
-  untilOwnedOnce,
+  untilMapsAgree,
+  untilNoOverlaps,
 } from '../support/hostCluster.ts';
 import { requires } from '../support/requires.ts';
 import { hedgerow, hedgerowIpam } from '../support/testNode.ts';
@@ -34,7 +34,7 @@ describe.skipIf(blocked)("a member that only the operator's node cannot reach", 
     ({ members } = await createHostCluster(cleanup, 5));
     [operator, victim] = [members[0], members[3]] as [HostNode, HostNode];
     await untilGuardedByAllOthers(members);
-    await untilOneMap(members);
+    await untilMapsAgree(members);
     await cutOff(operator, victim);
     await until('the operator does not hear it', async () => {
       const { peers } = await operator.agent.status();
@@ -62,8 +62,8 @@ describe.skipIf(blocked)("a member that only the operator's node cannot reach", 
       return peers.some(({ member, connected }) => member === victim.id && connected);
     }).then(() => victim.agent.status());
     expect(status).toMatchObject({ state: 'ready', alarms: [] });
-    const map = await untilOneMap(members);
+    const map = await untilMapsAgree(members);
     expect(ownersOf(map, `${address}/32`)).toEqual([victim.id]);
-    await untilOwnedOnce(members);
+    await untilNoOverlaps(members);
   });
 });

@@ -6,14 +6,14 @@ import { createLan } from '../support/namespaces.ts';
 import { requires } from '../support/requires.ts';
 import { createHome, hedgerow } from '../support/testNode.ts';
 import { until } from '../support/until.ts';
-import { blocksOn, commandsOf } from '../tidy/fencedBlocks.ts';
-import { createTypedHost, shows } from './typedHost.ts';
+import { commandsOf, readBlocks } from '../tidy/fencedBlocks.ts';
+import { createShellHost, pageShowsLine } from './typedHost.ts';
 
 const page = 'docs/how-to/pools.md';
 const binaries = ['nsenter', 'ip', 'ping', 'bridge', hedgerow];
 
 function block(start: string): readonly string[] {
-  const commands = [page, 'docs/reference/pools.md'].flatMap(blocksOn).map(commandsOf);
+  const commands = [page, 'docs/reference/pools.md'].flatMap(readBlocks).map(commandsOf);
   return commands.find(([first]) => first?.startsWith(start)) ?? [`echo no "${start}"; false`];
 }
 
@@ -23,7 +23,7 @@ describe.skipIf(requires({ root: true, netns: true, binaries }))('a pool that gr
 
   it('keeps its gateway, and old containers reach new ones', async () => {
     const host = await (await createLan(cleanup)).addHost('alder', '192.0.2.1');
-    const node = await createTypedHost(cleanup, createHome(cleanup), host, {
+    const node = await createShellHost(cleanup, createHome(cleanup), host, {
       name: 'alder',
       config: '',
     });
@@ -58,7 +58,7 @@ describe.skipIf(requires({ root: true, netns: true, binaries }))('a pool that gr
     const { stdout, stderr } = await node.type(command);
     expect(stderr).toContain('keep their address, their gateway and the subnet 10.245.0.0/16');
     expect(stdout).toContain(`gateway=${gateway} `);
-    expect(stdout.split('\n').filter((line) => !shows(page, line))).toEqual([]);
+    expect(stdout.split('\n').filter((line) => !pageShowsLine(page, line))).toEqual([]);
     expect(await type(command)).toContain('already has the prefix');
 
     expect(await add('early', '10.244.0.8')).toMatch(/already has an IP address/);

@@ -11,16 +11,22 @@ import {
   createHostCluster,
   type HostCluster,
   type HostNode,
+  overlappingPieces,
   ownersOf,
   type Piece,
-  piecesOf,
-  untilOneMap,
-  untilOwnedOnce,
+  untilMapsAgree,
+  untilNoOverlaps,
 } from '../support/hostCluster.ts';
 import { requires } from '../support/requires.ts';
 import { hedgerow, hedgerowIpam } from '../support/testNode.ts';
 import { until } from '../support/until.ts';
-import { epochOf, has, mapOf, prefixesOf, staleOf } from './registers.ts';
+import {
+  epochOf,
+  mapFromPrefixes,
+  ownedPrefixes,
+  prefixesWithUse,
+  staleHoldings,
+} from './registers.ts';
 
 const blocked = requires({
   root: true,
@@ -60,8 +66,8 @@ describe.skipIf(blocked)("five agents that are each other's guardians", () => {
   }
   /** Nothing is owned twice, and all maps say the same. */
   async function expectAgreement(): Promise<void> {
-    await untilOneMap(living);
-    await untilOwnedOnce(living);
+    await untilMapsAgree(living);
+    await untilNoOverlaps(living);
   }
 
   test('each is guarded by the four others', async () => {
@@ -89,24 +95,24 @@ describe.skipIf(blocked)("five agents that are each other's guardians", () => {
 
   test('an agent that was killed becomes ready again with its open blocks', async () => {
     const node = at(1);
-    const before = await has(node, 'committed');
+    const before = await ownedPrefixes(node, 'committed');
     const address = await add(node);
     await node.agent.kill();
     await node.start();
     await node.agent.untilReady();
-    expect(await has(node, 'committed')).toEqual(expect.arrayContaining([...before]));
+    expect(await ownedPrefixes(node, 'committed')).toEqual(expect.arrayContaining([...before]));
     expect(await add(node)).not.toBe(address);
     await expectAgreement();
   });
 
   test('the cluster recovers without an operator after all agents are killed at once', async () => {
-    const before = await Promise.all(living.map((each) => has(each, 'committed')));
+    const before = await Promise.all(living.map((each) => ownedPrefixes(each, 'committed')));
     await Promise.all(living.map(({ agent }) => agent.kill()));
     await Promise.all(living.map((each) => each.start()));
     await Promise.all(living.map(({ agent }) => agent.untilReady()));
     for (const [index, each] of living.entries()) {
       const blocks = before[index] as readonly string[];
-      expect(await has(each, 'committed')).toEqual(expect.arrayContaining([...blocks]));
+      expect(await ownedPrefixes(each, 'committed')).toEqual(expect.arrayContaining([...blocks]));
     }
     await untilGuarded(4, 3);
     await expectAgreement();
@@ -136,7 +142,10 @@ describe.skipIf(blocked)("five agents that are each other's guardians", () => {
   test("a dead member's reserve is reclaimed, but it keeps its open blocks", async () => {
     const dead = at(4);
     const status = await dead.agent.status();
-    const [committed, reserve] = [prefixesOf(status, 'committed'), prefixesOf(status, 'reserve')];
+    const [committed, reserve] = [
+      prefixesWithUse(status, 'committed'),
+      prefixesWithUse(status, 'reserve'),
+    ];
     expect([committed.length > 0, reserve.length > 0]).toEqual([true, true]);
     await dead.agent.kill();
     living = living.filter((each) => each !== dead);
@@ -144,9 +153,9 @@ describe.skipIf(blocked)("five agents that are each other's guardians", () => {
       const map = await at(0).agent.map();
       return reserve.every((prefix) => !ownersOf(map, prefix).includes(dead.id));
     });
-    const map = await untilOneMap(living);
+    const map = await untilMapsAgree(living);
     for (const prefix of committed) expect(ownersOf(map, prefix)).toEqual([dead.id]);
-    reclaimed = reserve.flatMap((prefix) => piecesOf(map, prefix));
+    reclaimed = reserve.flatMap((prefix) => overlappingPieces(map, prefix));
     await expectAgreement();
   });
 
@@ -161,7 +170,7 @@ describe.skipIf(blocked)("five agents that are each other's guardians", () => {
     const status = await back.agent.untilReady();
     living = [...living, back];
     expect(status.alarms).toMatchObject([{ code: 'abstains' }]);
-    expect(staleOf(status, reclaimed)).toEqual([]);
+    expect(staleHoldings(status, reclaimed)).toEqual([]);
     await expectAgreement();
     // Its copies of the others' registers were rolled back too, so they begin new epochs, at their next writes at the latest.
     await until('its part as a guardian has begun anew', async () => {
@@ -174,7 +183,7 @@ describe.skipIf(blocked)("five agents that are each other's guardians", () => {
 
   test("forget passes a dead member's open blocks to the heir, which allocates none of them during the hold-down", async () => {
     const [heir, dead] = [at(0), at(4)];
-    const rest = await has(dead, 'committed');
+    const rest = await ownedPrefixes(dead, 'committed');
     await dead.agent.kill();
     living = living.filter((each) => each !== dead);
     await until('the heir has seen it go', async () => {
@@ -184,18 +193,19 @@ describe.skipIf(blocked)("five agents that are each other's guardians", () => {
     // On a busy machine, the hold-down can end before the command does.
     const [forgotten] = await Promise.all([
       heir.node.cli('forget', dead.name, '--yes'),
-      expect.poll(() => has(heir, 'resting')).toEqual(rest),
+      expect.poll(() => ownedPrefixes(heir, 'resting')).toEqual(rest),
     ]);
     expect(forgotten).toMatchObject({ code: 0, stdout: expect.stringContaining('is forgotten') });
     const early = new Set<string>();
     for (;;) {
       const address = await add(heir);
-      if ((await has(heir, 'resting')).length === 0) break;
+      if ((await ownedPrefixes(heir, 'resting')).length === 0) break;
       early.add(address);
       await sleep(100);
     }
     const block = rest[0] as string;
-    for (const address of early) expect(ownersOf(mapOf(rest), `${address}/32`)).toEqual([]);
+    for (const address of early)
+      expect(ownersOf(mapFromPrefixes(rest), `${address}/32`)).toEqual([]);
     expect(await heirs(block)).toEqual([heir.id]);
     await untilGuarded(4, 3);
     await until('the others count it out and wait for nothing', async () => {
@@ -219,7 +229,7 @@ describe.skipIf(blocked)("five agents that are each other's guardians", () => {
     expect(left).toMatchObject({ code: 0 });
     expect(await leaver.agent.ended).toBe(0);
     await untilGuarded(3, 2);
-    const map = await untilOneMap(living);
+    const map = await untilMapsAgree(living);
     expect(ownersOf(map, '10.220.0.0/20')).not.toContain(leaver.id);
     await expectAgreement();
   });

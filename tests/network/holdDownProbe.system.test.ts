@@ -8,7 +8,7 @@ import { createLan, type Host, ip, type Lan, type Namespace } from '../support/n
 import { formCluster, startReady, untilGuarded } from '../support/processCluster.ts';
 import { requires } from '../support/requires.ts';
 import { mustRun } from '../support/run.ts';
-import { createHome, hedgerow, hedgerowIpam, networkOf } from '../support/testNode.ts';
+import { createHome, hedgerow, hedgerowIpam, networkConfig } from '../support/testNode.ts';
 import { until } from '../support/until.ts';
 import { createShippedNode } from './shippedHosts.ts';
 import { sandboxPrograms } from './shippedSandbox.ts';
@@ -62,7 +62,7 @@ async function addMember(lan: Lan, home: string, at: number, sandbox: 'unit' | '
       plugin: hedgerowIpam,
       verb: 'ADD',
       containerId: pool,
-      config: networkOf(node.place.runDir, { pool, waitMs: 20_000 }),
+      config: networkConfig(node.place.runDir, { pool, waitMs: 20_000 }),
       prefix: inner.enter,
     });
   return {

@@ -2,13 +2,13 @@
 
 import { expect, it, onTestFinished } from 'vitest';
 import { openPage } from '../callers/docPage.ts';
-import { needed } from '../callers/setting.ts';
+import { commonBinaries } from '../callers/setting.ts';
 import { createCleanup } from '../support/cleanup.ts';
 import { createLan } from '../support/namespaces.ts';
 import { requires } from '../support/requires.ts';
 import { createHome } from '../support/testNode.ts';
 import { until } from '../support/until.ts';
-import { createTypedHost, lastLine, type TypedHost } from './typedHost.ts';
+import { createShellHost, lastLine, type ShellHost } from './typedHost.ts';
 
 const page = openPage('how-to/cni-runtimes.md');
 const file = '/etc/cni/net.d/10-mynet.conf';
@@ -16,7 +16,7 @@ const hostLocal = '/usr/lib/cni/host-local';
 const needs = {
   root: true,
   netns: true,
-  binaries: [...needed, 'ping', 'bridge', 'iptables', 'nft'],
+  binaries: [...commonBinaries, 'ping', 'bridge', 'iptables', 'nft'],
 };
 /** The settings that `up` writes. */
 const config = 'routes: vxlan\nforwarding: "on"\noffline-blocks: auto\npin-blocks: "on"\n';
@@ -26,8 +26,8 @@ it.skipIf(requires(needs))('gives each host a /24, and containers ping across ho
   onTestFinished(() => cleanup.run());
   const lan = await createLan(cleanup);
   const home = createHome(cleanup);
-  const addHost = async (name: string, address: string): Promise<TypedHost> =>
-    createTypedHost(cleanup, home, await lan.addHost(name, address), { name, config });
+  const addHost = async (name: string, address: string): Promise<ShellHost> =>
+    createShellHost(cleanup, home, await lan.addHost(name, address), { name, config });
   const alder = await addHost('alder', '192.0.2.1');
   const birch = await addHost('birch', '192.0.2.2');
   const { stdout } = await alder.type('hedgerow init --pool other=10.245.0.0/16');
@@ -61,13 +61,13 @@ function call(verb: string, plugin: string): string {
   return `CNI_COMMAND=${verb} CNI_CONTAINERID=c CNI_IFNAME=eth0 CNI_NETNS=/c CNI_PATH=/ ${plugin} < ${file}`;
 }
 
-async function startAgent({ start, type }: TypedHost): Promise<void> {
+async function startAgent({ start, type }: ShellHost): Promise<void> {
   start('hedgerow agent');
   await type('hedgerow status --wait ready');
 }
 
 /** Installs the plugins and the network, ends host-local's last lease, connects a container, and returns its address. */
-async function startContainer({ host, type }: TypedHost): Promise<string> {
+async function startContainer({ host, type }: ShellHost): Promise<string> {
   await type(
     'mkdir -p /opt/cni/bin && cp -n /usr/lib/cni/bridge dist/bin/hedgerow-ipam /opt/cni/bin',
   );

@@ -6,7 +6,7 @@ import { requires } from '../support/requires.ts';
 import { shellIn } from '../support/subnets.ts';
 import { hedgerow } from '../support/testNode.ts';
 import { until } from '../support/until.ts';
-import { arrivals } from './arrivals.ts';
+import { pingsArrive } from './arrivals.ts';
 import {
   createRoutedCluster,
   leftovers,
@@ -54,7 +54,7 @@ describe.skipIf(requires({ root: true, netns: true, binaries }))('an isolated po
   }
 
   async function expectSeparate(one: Pod, other: Pod): Promise<void> {
-    const sent = [arrivals(one, other, other.addresses), arrivals(other, one, one.addresses)];
+    const sent = [pingsArrive(one, other, other.addresses), pingsArrive(other, one, one.addresses)];
     expect(await Promise.all(sent)).toEqual([neither, neither]);
   }
 
@@ -101,7 +101,7 @@ describe.skipIf(requires({ root: true, netns: true, binaries }))('an isolated po
       `iptables -t nat -A PREROUTING -d ${a.host.address} -p icmp -j DNAT --to ${address}`,
     );
     for (const front of [frontA, frontB])
-      expect(await arrivals(front, backA, [a.host.address])).toEqual([true, false]);
+      expect(await pingsArrive(front, backA, [a.host.address])).toEqual([true, false]);
     await shellIn(
       a.host,
       `iptables -t nat -D PREROUTING -d ${a.host.address} -p icmp -j DNAT --to ${address}`,
@@ -119,7 +119,7 @@ describe.skipIf(requires({ root: true, netns: true, binaries }))('an isolated po
     await shellIn(a.host, 'for f in /proc/sys/net/ipv4/conf/*/rp_filter; do echo 0 >$f; done');
     await shellIn(bridged, `ip address add ${backB.addresses[0]} dev lo`);
     const forged = `-I ${backB.addresses[0]} ${backA.addresses[0]}`;
-    expect(await arrivals(bridged, backA, [forged])).toEqual(neither);
+    expect(await pingsArrive(bridged, backA, [forged])).toEqual(neither);
     await shellIn(a.host, 'ip link delete hedgerow0');
   });
 
@@ -139,8 +139,8 @@ describe.skipIf(requires({ root: true, netns: true, binaries }))('an isolated po
     await shellIn(b.host, 'nft flush ruleset');
     await untilReached(frontB, backB);
     const highest = backA.addresses.map((address) => `-t 255 ${address}`);
-    expect(await arrivals(frontB, backA, highest)).toEqual(neither);
-    expect(await arrivals(backB, frontA, frontA.addresses)).toEqual(neither);
+    expect(await pingsArrive(frontB, backA, highest)).toEqual(neither);
+    expect(await pingsArrive(backB, frontA, frontA.addresses)).toEqual(neither);
     await restart(b, 'vxlan', '--forwarding', 'on');
   });
 

@@ -5,7 +5,7 @@ import { createCleanup } from '../support/cleanup.ts';
 import type { Namespace } from '../support/namespaces.ts';
 import { requires } from '../support/requires.ts';
 import { shellIn } from '../support/subnets.ts';
-import { arrivals } from './arrivals.ts';
+import { pingsArrive } from './arrivals.ts';
 import {
   createRoutedCluster,
   type Member,
@@ -62,14 +62,14 @@ describe.skipIf(requires({ root: true, netns: true, binaries }))('isolation', ()
 
   const forgedPings = (pod: Pod) => pod.addresses.map((to, at) => `-I ${forged[at]} ${to}`);
   const intrusions: Record<string, () => Promise<boolean[]>> = {
-    'another bridge to a remote container': () => arrivals(foreign, remote, remote.addresses),
-    'another bridge to a local container': () => arrivals(foreign, local, local.addresses),
+    'another bridge to a remote container': () => pingsArrive(foreign, remote, remote.addresses),
+    'another bridge to a local container': () => pingsArrive(foreign, local, local.addresses),
     'a neighbour through the tunnel': () =>
-      arrivals(neighbour, remote, [
+      pingsArrive(neighbour, remote, [
         `-I 172.20.2.2 ${remote.addresses[0]}`,
         `-I fd20:2::2 ${remote.addresses[1]}`,
       ]),
-    'a neighbour with a forged source': () => arrivals(neighbour, local, forgedPings(local)),
+    'a neighbour with a forged source': () => pingsArrive(neighbour, local, forgedPings(local)),
   };
 
   beforeAll(async () => {
@@ -149,16 +149,16 @@ describe.skipIf(requires({ root: true, netns: true, binaries }))('isolation', ()
       add rule ip docker-bridges in oifname hedgerow0 iifname != hedgerow0 ${verdict}'`,
       );
     await docker('drop');
-    expect(await arrivals(remote, bridged, bridged.addresses)).toEqual(neither);
+    expect(await pingsArrive(remote, bridged, bridged.addresses)).toEqual(neither);
     await docker('accept');
     for (const peer of [remote, local]) await untilReached(peer, bridged);
     for (const other of [foreign, neighbour])
-      expect(await arrivals(other, bridged, bridged.addresses)).toEqual(neither);
+      expect(await pingsArrive(other, bridged, bridged.addresses)).toEqual(neither);
     await shellIn(a.host, 'ip link delete hedgerow0');
   });
 
   test('without the tunnel device, container traffic does not leak through a wider or the default route', async () => {
-    const leaks = () => arrivals(local, neighbour, remote.addresses);
+    const leaks = () => pingsArrive(local, neighbour, remote.addresses);
     const wideRoutes = (verb: string) =>
       `ip route ${verb} 10.0.0.0/8 via 172.20.2.2; ip route ${verb} fd00::/16 via fd20:2::2`;
     await shellIn(
@@ -166,7 +166,7 @@ describe.skipIf(requires({ root: true, netns: true, binaries }))('isolation', ()
       `ip link delete ${device}; ip route replace default via 172.20.2.2; ${wideRoutes('add')}`,
     );
     expect(await leaks()).toEqual(neither);
-    expect(await arrivals(neighbour, local, forgedPings(local))).toEqual(neither);
+    expect(await pingsArrive(neighbour, local, forgedPings(local))).toEqual(neither);
     await shellIn(a.host, `${wideRoutes('delete')}; nft flush ruleset`);
     expect(await leaks()).toEqual(neither);
     await shellIn(a.host, 'ip route flush type blackhole; ip -6 route flush type blackhole');

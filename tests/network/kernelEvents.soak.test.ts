@@ -5,7 +5,7 @@ import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
 import { existsSync, readFileSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import type { Prefix } from '../support/agentProcess.ts';
+import type { CommandPrefix } from '../support/agentProcess.ts';
 import { createCleanup } from '../support/cleanup.ts';
 import { addNamespace } from '../support/namespaces.ts';
 import { childrenOf, statOf } from '../support/processUsage.ts';
@@ -95,7 +95,7 @@ function untilDrained(pid: number): Promise<boolean> {
 
 describe.skipIf(requires({ root: true, netns: true, binaries }))('the kernel watcher', () => {
   const cleanup = createCleanup();
-  let sandbox: Prefix;
+  let sandbox: CommandPrefix;
   beforeAll(async () => {
     sandbox = await unitSandbox(createHome(cleanup));
   });

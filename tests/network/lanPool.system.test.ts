@@ -7,14 +7,14 @@ import { firstPlugin, pageNetwork, pagePools } from '../callers/page.ts';
 import type { AgentProcess } from '../support/agentProcess.ts';
 import { type Cleanup, createCleanup } from '../support/cleanup.ts';
 import { addressOf, callCni, debianPluginDir } from '../support/cni.ts';
-import { timing } from '../support/hostCluster.ts';
+import { shortTimerFlags } from '../support/hostCluster.ts';
 import {
+  canPing,
   createLan,
   type Host,
   ip,
   type Lan,
   type Namespace,
-  pings,
 } from '../support/namespaces.ts';
 import { requires } from '../support/requires.ts';
 import { mustRun } from '../support/run.ts';
@@ -73,7 +73,7 @@ describe.skipIf(blocked)("with host-gw, and pools on the hosts' own LAN", () => 
     return made.stderr.replace(/^.*Containers on this machine already have addresses.*\n/gm, '');
   }
   async function start(member: Member, routes = 'host-gw'): Promise<void> {
-    member.agent = member.node.start(...timing, '--routes', routes);
+    member.agent = member.node.start(...shortTimerFlags, '--routes', routes);
     await member.agent.untilReady();
   }
   async function routes({ host }: Member): Promise<readonly string[]> {
@@ -107,9 +107,9 @@ describe.skipIf(blocked)("with host-gw, and pools on the hosts' own LAN", () => 
       expect((await routes(member)).filter((route) => route.startsWith('192.'))).toEqual([]);
     }
     const reached = await Promise.all([
-      ...[pings(b.host, first), pings(a.host, second), pings(router, first)],
-      ...[pings(one, second), pings(two, '192.0.2.1'), pings(one, '192.0.2.254')],
-      ...[pings(a.host, '192.0.2.254'), pings(b.host, '192.0.2.1')],
+      ...[canPing(b.host, first), canPing(a.host, second), canPing(router, first)],
+      ...[canPing(one, second), canPing(two, '192.0.2.1'), canPing(one, '192.0.2.254')],
+      ...[canPing(a.host, '192.0.2.254'), canPing(b.host, '192.0.2.1')],
     ]);
     expect(reached).toEqual(reached.map(() => true));
   });

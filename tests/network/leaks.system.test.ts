@@ -15,7 +15,7 @@ import { type Cleanup, createCleanup } from '../support/cleanup.ts';
 import { addressOf, callCni } from '../support/cni.ts';
 import { requires } from '../support/requires.ts';
 import { mustRun, run } from '../support/run.ts';
-import { createHome, hedgerowIpam, networkOf } from '../support/testNode.ts';
+import { createHome, hedgerowIpam, networkConfig } from '../support/testNode.ts';
 import { until } from '../support/until.ts';
 
 const blocked = requires({
@@ -87,7 +87,12 @@ describe.skipIf(blocked)('leak collection', () => {
   }
 
   async function addTo(container: string, netns: string): Promise<string> {
-    const call = { plugin: hedgerowIpam, containerId: container, config: networkOf(runDir), netns };
+    const call = {
+      plugin: hedgerowIpam,
+      containerId: container,
+      config: networkConfig(runDir),
+      netns,
+    };
     return addressOf(await callCni({ ...call, verb: 'ADD' }));
   }
 
@@ -193,7 +198,7 @@ describe.skipIf(blocked)('leak collection', () => {
     await expect(addTo('c1', path)).rejects.toThrow('already has');
     expect(held()).toEqual([first]);
     expect(await looks(4)).toEqual([]);
-    const gone = { plugin: hedgerowIpam, containerId: 'c1', config: networkOf(runDir) };
+    const gone = { plugin: hedgerowIpam, containerId: 'c1', config: networkConfig(runDir) };
     expect((await callCni({ ...gone, verb: 'DEL' })).ok).toBe(true);
     await removeName(path);
     const next = await addTo('c1', await makeNamespace('cni-2'));

@@ -8,7 +8,7 @@ import { createLan } from '../support/namespaces.ts';
 import { requires } from '../support/requires.ts';
 import { createHome, hedgerow } from '../support/testNode.ts';
 import { until } from '../support/until.ts';
-import { createTypedHost, lastLine, pageLine, shows, type TypedHost } from './typedHost.ts';
+import { createShellHost, lastLine, pageLine, pageShowsLine, type ShellHost } from './typedHost.ts';
 
 const page = 'docs/reference/membership.md';
 const guide = 'docs/how-to/membership.md';
@@ -27,26 +27,26 @@ function line(start: string, id = '', from = page): string {
   return typed.replace('FILE', kept).replace(/12D3KooW\w+\.\.\./, id);
 }
 
-const isShown = (text: string): boolean => shows(page, text);
+const isShown = (text: string): boolean => pageShowsLine(page, text);
 
 describe.skipIf(requires({ root: true, netns: true, binaries: ['nsenter', 'ip', hedgerow] }))(
   'an operator who follows the membership pages',
   () => {
     const cleanup = createCleanup();
-    let hosts: Readonly<Record<(typeof names)[number], TypedHost>>;
+    let hosts: Readonly<Record<(typeof names)[number], ShellHost>>;
     beforeAll(async () => {
       const lan = await createLan(cleanup);
       const home = createHome(cleanup);
-      const make = async (name: string, at: number): Promise<[string, TypedHost]> => {
+      const make = async (name: string, at: number): Promise<[string, ShellHost]> => {
         const host = await lan.addHost(name, `192.0.2.${at + 11}`);
-        return [name, await createTypedHost(cleanup, home, host, { name, config })];
+        return [name, await createShellHost(cleanup, home, host, { name, config })];
       };
       hosts = Object.fromEntries(await Promise.all(names.map(make))) as typeof hosts;
     });
     afterAll(() => cleanup.run());
 
     /** Joins a node with the token that the sponsor creates by this command. */
-    async function join(node: TypedHost, sponsor: TypedHost, create: string): Promise<void> {
+    async function join(node: ShellHost, sponsor: ShellHost, create: string): Promise<void> {
       const token = lastLine((await sponsor.type(create)).stdout);
       await node.type(
         pageLine('docs/how-to/install.md', 'hedgerow join TOKEN').replace('TOKEN', token),
@@ -54,7 +54,7 @@ describe.skipIf(requires({ root: true, netns: true, binaries: ['nsenter', 'ip', 
       node.start('hedgerow agent');
       await node.type(ready);
     }
-    const idOf = async ({ type }: TypedHost): Promise<string> =>
+    const idOf = async ({ type }: ShellHost): Promise<string> =>
       lastLine((await type('hedgerow key')).stdout);
 
     it('admits three nodes, each with a different kind of token', async () => {
@@ -100,7 +100,7 @@ describe.skipIf(requires({ root: true, netns: true, binaries: ['nsenter', 'ip', 
       const { alder, maple } = hosts;
       for (const command of ['$ hedgerow pool add green', '$ hedgerow pool set lan gateway=']) {
         const { stdout } = await alder.type(line(command, '', pools));
-        expect(stdout.split('\n').filter((row) => !shows(pools, row))).toEqual([]);
+        expect(stdout.split('\n').filter((row) => !pageShowsLine(pools, row))).toEqual([]);
       }
       await until('maple hears of both', async () => {
         const { stdout } = await maple.type(line('$ hedgerow pool ls', '', pools));
@@ -114,7 +114,7 @@ describe.skipIf(requires({ root: true, netns: true, binaries: ['nsenter', 'ip', 
       const forget = `${line('hedgerow forget birch oak maple', '', lostQuorum)} --yes`;
       const forgotten = await until('they are given up', () => alder.type(forget));
       const told = forgotten.stdout.trim().split('\n');
-      expect([told.length, told.filter((row) => !shows(lostQuorum, row))]).toEqual([3, []]);
+      expect([told.length, told.filter((row) => !pageShowsLine(lostQuorum, row))]).toEqual([3, []]);
       // A token for one member names its new key, so the old state goes before it is made.
       await birch.type('mv /var/lib/hedgerow /var/lib/hedgerow.old');
       const create = 'hedgerow token create --role operator --for';

@@ -6,8 +6,8 @@ import { createLan } from '../support/namespaces.ts';
 import { requires } from '../support/requires.ts';
 import { createHome, hedgerow } from '../support/testNode.ts';
 import { until } from '../support/until.ts';
-import { blocksOn, commandsOf } from '../tidy/fencedBlocks.ts';
-import { createTypedHost, lastLine, type TypedHost } from './typedHost.ts';
+import { commandsOf, readBlocks } from '../tidy/fencedBlocks.ts';
+import { createShellHost, lastLine, type ShellHost } from './typedHost.ts';
 
 const membership = 'docs/reference/membership.md';
 const monitoring = 'docs/how-to/monitoring.md';
@@ -17,7 +17,7 @@ const binaries = ['nsenter', 'ip', 'nft', 'curl', hedgerow];
 
 /** The commands of the page's first block whose first command begins so. */
 function block(page: string, start: string): readonly string[] {
-  const found = blocksOn(page)
+  const found = readBlocks(page)
     .map(commandsOf)
     .find(([first]) => first?.startsWith(start));
   if (found === undefined) throw new Error(`${page} has no block that begins with "${start}"`);
@@ -26,7 +26,7 @@ function block(page: string, start: string): readonly string[] {
 
 describe.skipIf(requires({ root: true, netns: true, binaries }))('a node run by the docs', () => {
   const cleanup = createCleanup();
-  let node: TypedHost;
+  let node: ShellHost;
   /** Values of the placeholders in commands. */
   const values = { FILE: 'authority.key', ID: '', NEW: '', STOLEN: '', SECOND: '', THIRD: '' };
   const ready = block('docs/runbooks/node-not-ready.md', 'hedgerow status');
@@ -57,7 +57,7 @@ describe.skipIf(requires({ root: true, netns: true, binaries }))('a node run by 
 
   beforeAll(async () => {
     const host = await (await createLan(cleanup)).addHost('alder', '192.0.2.1');
-    node = await createTypedHost(cleanup, createHome(cleanup), host, { name: 'alder', config: '' });
+    node = await createShellHost(cleanup, createHome(cleanup), host, { name: 'alder', config: '' });
     await node.type('hedgerow init --pool default=10.244.0.0/16');
     await restart(block(monitoring, 'hedgerow agent --ui'));
   });

@@ -4,15 +4,15 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { createMainPlugin } from '../callers/mainPlugins.ts';
 import { firstPlugin, pageFile, pageNetwork } from '../callers/page.ts';
-import { needed } from '../callers/setting.ts';
+import { commonBinaries } from '../callers/setting.ts';
 import { createCleanup } from '../support/cleanup.ts';
 import { createLan, ip } from '../support/namespaces.ts';
 import { requires } from '../support/requires.ts';
 import { createHome } from '../support/testNode.ts';
 import { until } from '../support/until.ts';
-import { createTypedHost, lastLine, pageLine, shows, type TypedHost } from './typedHost.ts';
+import { createShellHost, lastLine, pageLine, pageShowsLine, type ShellHost } from './typedHost.ts';
 
-const binaries = [...needed, 'ping', 'npm', 'ptp', 'bridge', 'macvlan'];
+const binaries = [...commonBinaries, 'ping', 'npm', 'ptp', 'bridge', 'macvlan'];
 const config = 'heartbeat: 1s\nreclaim-delay: 6s\nrest: 10s\n';
 const cni = 'docs/reference/cni-networks.md';
 const operations = 'docs/how-to/membership.md';
@@ -25,21 +25,21 @@ describe.skipIf(requires({ root: true, netns: true, binaries }))(
   'an operator who follows the docs',
   () => {
     const cleanup = createCleanup();
-    let all: readonly [TypedHost, TypedHost, TypedHost];
+    let all: readonly [ShellHost, ShellHost, ShellHost];
     const agent = pageLine(cni, 'hedgerow agent');
     beforeAll(async () => {
       const lan = await createLan(cleanup);
       const home = createHome(cleanup);
-      const make = async (name: string, at: number): Promise<TypedHost> => {
+      const make = async (name: string, at: number): Promise<ShellHost> => {
         const host = await lan.addHost(name, `192.0.2.${at}`);
         await ip(host, ['address', 'add', `2001:db8::${at}/64`, 'dev', 'eth0', 'nodad']);
-        return createTypedHost(cleanup, home, host, { name, config });
+        return createShellHost(cleanup, home, host, { name, config });
       };
       all = [await make('alder', 1), await make('birch', 2), await make('elm', 3)];
     });
     afterAll(() => cleanup.run());
 
-    async function join(node: TypedHost, token: string): Promise<void> {
+    async function join(node: ShellHost, token: string): Promise<void> {
       await node.type(
         pageLine('docs/how-to/install.md', 'hedgerow join TOKEN').replace('TOKEN', token),
       );
@@ -65,8 +65,8 @@ describe.skipIf(requires({ root: true, netns: true, binaries }))(
       const forget = `${pageLine(deadNode, 'hedgerow forget elm')} --yes`;
       const forgotten = await until('nobody hears elm', () => alder.type(forget));
       const sentences = forgotten.stderr.split('\n').filter((line) => !line.startsWith('  '));
-      expect(sentences.filter((line) => !shows(deadNode, line))).toEqual([]);
-      expect(lastLine(forgotten.stdout)).toSatisfy((line: string) => shows(deadNode, line));
+      expect(sentences.filter((line) => !pageShowsLine(deadNode, line))).toEqual([]);
+      expect(lastLine(forgotten.stdout)).toSatisfy((line: string) => pageShowsLine(deadNode, line));
 
       elm.start(agent);
       const alarm = await until('elm knows', async () => {
@@ -91,10 +91,10 @@ describe.skipIf(requires({ root: true, netns: true, binaries }))(
   },
 );
 
-const isShown = (line: string): boolean => shows(operations, line);
+const isShown = (line: string): boolean => pageShowsLine(operations, line);
 
 /** What each host needs before its first container. */
-async function prepare({ host, type }: TypedHost): Promise<void> {
+async function prepare({ host, type }: ShellHost): Promise<void> {
   for (const start of [
     'sysctl -w',
     'mkdir -p /opt',
@@ -107,7 +107,7 @@ async function prepare({ host, type }: TypedHost): Promise<void> {
 }
 
 /** The first checks may run before all agents are connected. */
-async function untilAllIsWell({ name, type }: TypedHost): Promise<void> {
+async function untilAllIsWell({ name, type }: ShellHost): Promise<void> {
   await until(`nothing is wrong on ${name}`, async () => {
     const { stdout } = await type('hedgerow doctor');
     // This cluster has one operator and one authority key.
@@ -117,7 +117,7 @@ async function untilAllIsWell({ name, type }: TypedHost): Promise<void> {
 }
 
 /** A container of this network on each host: each reaches those of the others, and then they go. */
-async function connectAll(nodes: readonly TypedHost[], file: string): Promise<void> {
+async function connectAll(nodes: readonly ShellHost[], file: string): Promise<void> {
   const plugin = firstPlugin(pageNetwork(file));
   const name = String(plugin['name']);
   const containers = await Promise.all(

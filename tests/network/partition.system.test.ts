@@ -12,8 +12,8 @@ import {
   heal,
   ownersOf,
   untilGuardedByAllOthers,
-  untilOneMap,
-  untilOwnedOnce,
+  untilMapsAgree,
+  untilNoOverlaps,
 } from '../support/hostCluster.ts';
 import { requires } from '../support/requires.ts';
 import { hedgerow, hedgerowIpam } from '../support/testNode.ts';
@@ -38,7 +38,7 @@ describe.skipIf(blocked)('a running member that both sides of a partition try to
     [minority, victim] = members.slice(3) as [HostNode, HostNode];
     majority = members.slice(0, 3);
     await untilGuardedByAllOthers(members);
-    await untilOneMap(members);
+    await untilMapsAgree(members);
     addressOf(await victim.node.cni('ADD', 'before'));
     blocks = await committed(victim);
   });
@@ -113,10 +113,10 @@ describe.skipIf(blocked)('a running member that both sides of a partition try to
     expect(alarms).toMatchObject([{ code: 'forgotten' }]);
     await minority.agent.untilReady();
     await until('the heir has what it won', async () => {
-      const map = await untilOneMap(members);
+      const map = await untilMapsAgree(members);
       return blocks.every((block) => ownersOf(map, block).join() === majority[0]?.id);
     });
-    await untilOwnedOnce(members);
+    await untilNoOverlaps(members);
     const add = await victim.node.cni('ADD', 'after', { waitMs: 100 });
     expect(add.answer).toMatchObject({
       code: 11,

@@ -1,14 +1,14 @@
 // Reads what agents report of their own registers, for tests of guardians.
 import type { AgentStatus } from '../support/agentProcess.ts';
-import { type HostNode, type Piece, piecesOf } from '../support/hostCluster.ts';
+import { type HostNode, overlappingPieces, type Piece } from '../support/hostCluster.ts';
 
 /** Prefixes of one use that a node has by its own register, sorted. */
-export async function has({ agent }: HostNode, use: string): Promise<readonly string[]> {
-  return prefixesOf(await agent.status(), use);
+export async function ownedPrefixes({ agent }: HostNode, use: string): Promise<readonly string[]> {
+  return prefixesWithUse(await agent.status(), use);
 }
 
 /** The same out of a status. */
-export function prefixesOf({ pools }: AgentStatus, use: string): readonly string[] {
+export function prefixesWithUse({ pools }: AgentStatus, use: string): readonly string[] {
   const holdings = pools.flatMap((pool) => pool.holdings);
   return holdings
     .filter((each) => each.use === use)
@@ -25,18 +25,24 @@ export async function epochOf({ agent }: HostNode): Promise<number> {
  * What a node has although others had taken it over. It asks for space as soon as it is ready, and the heir may give it
  * the very prefix that it had: what was given again has a later version than the heir's.
  */
-export function staleOf({ pools }: AgentStatus, reclaimed: readonly Piece[]): readonly string[] {
+export function staleHoldings(
+  { pools }: AgentStatus,
+  reclaimed: readonly Piece[],
+): readonly string[] {
   const holdings = pools.flatMap((pool) => pool.holdings);
   const isStale = ({ prefix, version }: (typeof holdings)[number]): boolean =>
     reclaimed.some(
       (piece) =>
-        piecesOf({ pools: [{ pieces: [piece] }] }, prefix).length > 0 && version <= piece.version,
+        overlappingPieces({ pools: [{ pieces: [piece] }] }, prefix).length > 0 &&
+        version <= piece.version,
     );
   return holdings.filter(isStale).map(({ prefix, version }) => `${prefix} @${version}`);
 }
 
 /** A map of these prefixes alone: does an address lie in one of them? */
-export function mapOf(prefixes: readonly string[]): { readonly pools: [{ pieces: Piece[] }] } {
+export function mapFromPrefixes(prefixes: readonly string[]): {
+  readonly pools: [{ pieces: Piece[] }];
+} {
   const pieces = prefixes.map((prefix) => ({ prefix, version: 1, owner: 'rest', disputed: false }));
   return { pools: [{ pieces }] };
 }

@@ -7,11 +7,11 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import * as current from '../../packages/node-agent/src/host/network/index.ts';
 import { testPools } from '../../packages/node-agent/src/host/network/testKernel.ts';
 import { createCleanup } from '../support/cleanup.ts';
-import { echoesIn } from '../support/echoes.ts';
+import { readEchoCount } from '../support/echoes.ts';
 import { releaseBuild } from '../support/releases.ts';
 import { requires } from '../support/requires.ts';
 import { shellIn } from '../support/subnets.ts';
-import { type Attached, createEdgeHost, type EdgeHost, edgePools } from './edgeHost.ts';
+import { type AttachedNamespace, createEdgeHost, type EdgeHost, edgePools } from './edgeHost.ts';
 
 const release = '91b56d35';
 const needs = { root: true, netns: true, binaries: ['nft', 'iptables', 'ping'], release };
@@ -27,7 +27,10 @@ describe.skipIf(requires(needs))('the kernel state', () => {
   const cleanup = createCleanup();
   let old: typeof current;
   let host: EdgeHost;
-  let web: Attached, birch: Attached, guest: Attached, db: Attached;
+  let web: AttachedNamespace,
+    birch: AttachedNamespace,
+    guest: AttachedNamespace,
+    db: AttachedNamespace;
   const sh = (script: string) => shellIn(host, script);
   const layout = () =>
     sh(`(nft -s list ruleset inet; ip rule; ip -6 rule
@@ -75,8 +78,8 @@ describe.skipIf(requires(needs))('the kernel state', () => {
 
   test('of 0.5.0 is replaced and restored without a gap in traffic or protection', async () => {
     const original = await layout();
-    const lost = async () => (await echoesIn(web, 'Out')) - (await echoesIn(birch));
-    const count = async () => [await lost(), await echoesIn(web), await echoesIn(db)];
+    const lost = async () => (await readEchoCount(web, 'Out')) - (await readEchoCount(birch));
+    const count = async () => [await lost(), await readEchoCount(web), await readEchoCount(db)];
     const before = await count();
     const flows = [
       [web, ['10.0.128.2', ...birch.addresses]],
@@ -93,8 +96,10 @@ describe.skipIf(requires(needs))('the kernel state', () => {
     const ended = pings.map((ping) => once(ping, 'exit'));
     try {
       for (const [from] of flows) {
-        const sent = await echoesIn(from, 'Out');
-        await expect.poll(() => echoesIn(from, 'Out'), { timeout: 60_000 }).toBeGreaterThan(sent);
+        const sent = await readEchoCount(from, 'Out');
+        await expect
+          .poll(() => readEchoCount(from, 'Out'), { timeout: 60_000 })
+          .toBeGreaterThan(sent);
       }
       await round(current, expectGuards);
       expect((await sh('nft list tables')).match(/hedgerow\w+/g)?.sort()).toEqual(

@@ -6,12 +6,12 @@ import type { Status } from '@hedgerow/node-agent';
 import type { AgentProcess } from '../support/agentProcess.ts';
 import type { Cleanup } from '../support/cleanup.ts';
 import { addressOf, callCni, debianPluginDir } from '../support/cni.ts';
-import { timing } from '../support/hostCluster.ts';
-import { type Host, type Namespace, pings } from '../support/namespaces.ts';
+import { shortTimerFlags } from '../support/hostCluster.ts';
+import { canPing, type Host, type Namespace } from '../support/namespaces.ts';
 import { formCluster, startReady } from '../support/processCluster.ts';
-import { createSubnets, forward, type Subnets, shellIn } from '../support/subnets.ts';
+import { createSubnets, enableForwarding, type Subnets, shellIn } from '../support/subnets.ts';
 import { createHome, createNode, hedgerow, type TestNode } from '../support/testNode.ts';
-import { unitRights } from '../support/unitRights.ts';
+import { unitCapabilities } from '../support/unitRights.ts';
 import { until } from '../support/until.ts';
 
 /** A member and its host. */
@@ -45,14 +45,14 @@ export async function createRoutedCluster(
   const subnets = await createSubnets(cleanup);
   const add = async (name: string) => {
     const host = await subnets.addHost(name);
-    await shellIn(host, `${forward} net.ipv6.conf.default.accept_dad=0`);
-    const node = await createNode(cleanup, home, name, [...host.enter, ...unitRights()], '');
+    await shellIn(host, `${enableForwarding} net.ipv6.conf.default.accept_dad=0`);
+    const node = await createNode(cleanup, home, name, [...host.enter, ...unitCapabilities()], '');
     return { host, node };
   };
   const hosts = [await add('a'), await add('b'), await add('c')] as const;
   const { started } = await formCluster(hosts, pools, async (each) => ({
     ...each,
-    agent: await startReady(each, ...timing, '--routes', mode),
+    agent: await startReady(each, ...shortTimerFlags, '--routes', mode),
   }));
   return { ...subnets, home, members: started };
 }
@@ -61,11 +61,11 @@ export async function createRoutedCluster(
 export async function restart(member: Member, ...mode: readonly string[]): Promise<void> {
   await member.agent.stop();
   // The agent removes this file at its start, and writes it after each kernel round. It may be ready before that.
-  const published = `${member.node.place.runDir}/kernel.json`;
-  member.agent = member.node.start(...timing, '--routes', ...mode);
+  const kernelFile = `${member.node.place.runDir}/kernel.json`;
+  member.agent = member.node.start(...shortTimerFlags, '--routes', ...mode);
   await member.agent.untilReady();
   if (mode[0] !== 'none')
-    await until('the first kernel round has ended', () => existsSync(published));
+    await until('the first kernel round has ended', () => existsSync(kernelFile));
 }
 
 /** Waits until the member is connected to both others. It is ready as soon as it has a quorum. */
@@ -87,7 +87,7 @@ let pods = 0;
 export async function startPod(
   cluster: Subnets,
   { host, node }: Member,
-  more: object = {},
+  overrides: object = {},
   podName?: string,
 ): Promise<Pod> {
   const container = await cluster.addContainer(`pod${pods++}`);
@@ -99,7 +99,7 @@ export async function startPod(
     pools: ['default', 'six'],
     routes,
   };
-  const config = { cniVersion: '1.0.0', name: 'pods', type: 'ptp', ipam, ...more };
+  const config = { cniVersion: '1.0.0', name: 'pods', type: 'ptp', ipam, ...overrides };
   const call = (verb: 'ADD' | 'DEL') =>
     callCni({
       plugin: `${debianPluginDir}/${config.type}`,
@@ -123,7 +123,7 @@ export async function startPod(
 /** Waits until each address of the container answers. */
 export async function untilReached(from: Namespace, to: Pick<Pod, 'addresses'>): Promise<void> {
   for (const address of to.addresses)
-    await until(`${from.name} reaches ${address}`, () => pings(from, address), 60_000);
+    await until(`${from.name} reaches ${address}`, () => canPing(from, address), 60_000);
 }
 
 /** What `doctor` prints on the member's host. */
@@ -145,7 +145,7 @@ export async function holdings({ agent }: Member, wanted: string): Promise<strin
 }
 
 /** An IPv4 address in the member's reserve. */
-export async function inReserve(member: Member): Promise<string> {
+export async function addressInReserve(member: Member): Promise<string> {
   const prefix = await until('it has reserve', async () =>
     (await holdings(member, 'reserve')).findLast((each) => !each.includes(':')),
   );

@@ -4,7 +4,7 @@ import { rmSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import type { AgentProcess } from '../support/agentProcess.ts';
 import { createCleanup } from '../support/cleanup.ts';
-import { timing } from '../support/hostCluster.ts';
+import { shortTimerFlags } from '../support/hostCluster.ts';
 import { createLan, type Host, ip } from '../support/namespaces.ts';
 import { formCluster } from '../support/processCluster.ts';
 import { requires } from '../support/requires.ts';
@@ -29,7 +29,7 @@ describe.skipIf(blocked)('hosts that run two clusters', () => {
   let other: readonly Member[];
 
   async function start(member: Member): Promise<void> {
-    member.agent = member.node.start(...timing, '--routes', 'host-gw', ...member.options);
+    member.agent = member.node.start(...shortTimerFlags, '--routes', 'host-gw', ...member.options);
     await member.agent.untilReady();
   }
   async function cluster(name: string, pool: string, port: number): Promise<readonly Member[]> {
@@ -80,7 +80,7 @@ describe.skipIf(blocked)('hosts that run two clusters', () => {
     await second.agent.stop();
     await first.agent.stop();
     await ip(a as Host, ['route', 'flush', 'root', '10.222.0.0/20', 'proto', '104']);
-    first.agent = first.node.start(...timing, '--routes', 'host-gw', ...first.options);
+    first.agent = first.node.start(...shortTimerFlags, '--routes', 'host-gw', ...first.options);
     const found = await until('a has routes again', async () => {
       const all = await routes(a, '10.222.');
       return all.length > 0 && all;

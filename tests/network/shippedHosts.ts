@@ -12,7 +12,7 @@ import {
   createHome,
   createNode,
   hedgerowIpam,
-  networkOf,
+  networkConfig,
   type TestNode,
 } from '../support/testNode.ts';
 import { podSandbox, unitSandbox } from './shippedSandbox.ts';
@@ -46,34 +46,34 @@ export async function createShippedHosts(
   const hosts: ShippedHost[] = [];
   for (const [at, sandbox] of sandboxes.entries()) {
     const name = `n${at + 1}`;
-    const on = await lan.addHost(name, `192.0.2.${at + 1}`);
-    const { host, node } = await createShippedNode(cleanup, home, name, on, sandbox);
-    hosts.push(shipped(host, node));
+    const lanHost = await lan.addHost(name, `192.0.2.${at + 1}`);
+    const { host, node } = await createShippedNode(cleanup, home, name, lanHost, sandbox);
+    hosts.push(toShippedHost(host, node));
   }
   await formCluster(hosts, args, (host) => host.start());
   return hosts;
 }
 
-/** A node in this sandbox, on a private host with the network of `on`. */
+/** A node in this sandbox, on a private host with the network of `lanHost`. */
 export async function createShippedNode(
   cleanup: Cleanup,
   home: string,
   name: string,
-  on: Host,
+  lanHost: Host,
   sandbox: 'unit' | 'pod',
 ): Promise<Pick<ShippedHost, 'host' | 'node'>> {
   mkdirSync(join(home, name, 'run'), { recursive: true });
-  const host = await createPrivateHost(cleanup, join(home, name, 'run'), { on });
+  const host = await createPrivateHost(cleanup, join(home, name, 'run'), { on: lanHost });
   await host.must('sh', ['-c', 'mount --make-rshared /run && ip netns add spare']);
-  const inside = sandbox === 'unit' ? await unitSandbox(home) : podSandbox(home);
-  const reachedAt = `/ip4/${on.address}/tcp/4710`;
+  const sandboxPrefix = sandbox === 'unit' ? await unitSandbox(home) : podSandbox(home);
+  const listenAddress = `/ip4/${lanHost.address}/tcp/4710`;
   return {
     host,
-    node: await createNode(cleanup, home, name, [...host.enter, ...inside], reachedAt),
+    node: await createNode(cleanup, home, name, [...host.enter, ...sandboxPrefix], listenAddress),
   };
 }
 
-function shipped(host: PrivateHost, node: TestNode): ShippedHost {
+function toShippedHost(host: PrivateHost, node: TestNode): ShippedHost {
   let containers = 0;
   const sh = (script: string): Promise<unknown> => host.must('sh', ['-ec', script]);
   const add = (config: Readonly<Record<string, unknown>>): Promise<CniAnswer> =>
@@ -84,13 +84,13 @@ function shipped(host: PrivateHost, node: TestNode): ShippedHost {
       config,
       prefix: host.enter,
     });
-  const made: ShippedHost = {
+  const shippedHost: ShippedHost = {
     host,
     node,
     agent: undefined as never,
     async start() {
-      made.agent = node.start();
-      await made.agent.untilReady();
+      shippedHost.agent = node.start();
+      await shippedHost.agent.untilReady();
     },
     sh,
     container: (name, ...addresses) =>
@@ -98,7 +98,7 @@ function shipped(host: PrivateHost, node: TestNode): ShippedHost {
         for each in ${addresses.join(' ')}; do ip -n ${name} address add $each dev eth0; done`),
     request(address, waitMs = 20_000) {
       const config = {
-        ...networkOf(node.place.runDir, { waitMs }),
+        ...networkConfig(node.place.runDir, { waitMs }),
         runtimeConfig: { ips: [address] },
       };
       return add(config);
@@ -106,15 +106,15 @@ function shipped(host: PrivateHost, node: TestNode): ShippedHost {
     async fill(pool = 'default') {
       const addresses: string[] = [];
       for (;;) {
-        const added = await add(networkOf(node.place.runDir, { pool, waitMs: 20_000 }));
+        const added = await add(networkConfig(node.place.runDir, { pool, waitMs: 20_000 }));
         if (!added.ok) return addresses;
         addresses.push(addressOf(added).replace(/\/.*/, ''));
       }
     },
     async waits(code) {
-      const { waiting } = await made.agent.status();
+      const { waiting } = await shippedHost.agent.status();
       return waiting.flatMap((each) => (each.code === code ? [each.message] : [])).join('\n');
     },
   };
-  return made;
+  return shippedHost;
 }

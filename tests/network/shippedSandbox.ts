@@ -4,12 +4,12 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { containersOf, find, parseManifests, podOf } from '../kubernetes/manifests.ts';
-import type { Prefix } from '../support/agentProcess.ts';
+import { containersOf, findManifest, parseManifests, podOf } from '../kubernetes/manifests.ts';
+import type { CommandPrefix } from '../support/agentProcess.ts';
 import { mustRun } from '../support/run.ts';
-import { onlyRights, unitRights } from '../support/unitRights.ts';
+import { onlyCapabilities, unitCapabilities } from '../support/unitRights.ts';
 
-const tree = fileURLToPath(new URL('../..', import.meta.url)).replace(/\/$/, '');
+const repoRoot = fileURLToPath(new URL('../..', import.meta.url)).replace(/\/$/, '');
 
 /** The programs that the sandboxes need. */
 export const sandboxPrograms: readonly string[] = [
@@ -21,14 +21,14 @@ export const sandboxPrograms: readonly string[] = [
 ];
 
 /** These do not restrict what the agent can see, or only take away what it has no capability for. */
-const withoutEffect = `Type ExecStart ExecStartPre Restart RestartSec RestartPreventExitStatus KillMode CPUWeight StateDirectory StateDirectoryMode
+const ignoredDirectives = `Type ExecStart ExecStartPre Restart RestartSec RestartPreventExitStatus KillMode CPUWeight StateDirectory StateDirectoryMode
   CacheDirectory RuntimeDirectory RuntimeDirectoryPreserve UMask LoadCredential PrivateDevices ProtectClock ProtectHostname
   ProtectKernelLogs ProtectKernelModules RestrictRealtime RestrictSUIDSGID LockPersonality KeyringMode SystemCallArchitectures`;
-const emulated = `CapabilityBoundingSet NoNewPrivileges ProtectSystem ReadWritePaths ProtectHome PrivateTmp PrivateMounts
+const emulatedDirectives = `CapabilityBoundingSet NoNewPrivileges ProtectSystem ReadWritePaths ProtectHome PrivateTmp PrivateMounts
   ProtectControlGroups ProtectKernelTunables RestrictAddressFamilies RestrictNamespaces SystemCallFilter SystemCallErrorNumber`;
 
 /** What a process sees of the file system. */
-interface View {
+interface MountLayout {
   /** Replaced by an empty directory. */
   readonly hidden: readonly string[];
   /** Visible although they lie in a hidden directory, with what is mounted there later. */
@@ -40,44 +40,48 @@ interface View {
 }
 
 /** Prepended to a command: the unit's sandbox. `home` holds the node's directories. */
-export async function unitSandbox(home: string): Promise<Prefix> {
-  const unit = readFileSync(join(tree, 'scripts/package/files/hedgerow.service'), 'utf8');
+export async function unitSandbox(home: string): Promise<CommandPrefix> {
+  const unit = readFileSync(join(repoRoot, 'scripts/package/files/hedgerow.service'), 'utf8');
   const service = unit.slice(unit.indexOf('[Service]'), unit.indexOf('[Install]'));
   const lines = [...service.matchAll(/^(\w+)=(.*)$/gm)];
-  const known = `${withoutEffect} ${emulated}`.split(/\s+/);
+  const known = `${ignoredDirectives} ${emulatedDirectives}`.split(/\s+/);
   const unknown = lines.filter(([, key = '']) => !known.includes(key));
   if (unknown.length > 0)
     throw new Error(`shippedSandbox.ts must learn ${unknown.map(([line]) => line)}`);
-  const all = (name: string): string[] =>
+  const directiveValues = (name: string): string[] =>
     lines.flatMap(([, key, value = '']) => (key === name ? [value] : []));
-  const is = (name: string): boolean => all(name).some((value) => value !== 'no');
+  const isEnabled = (name: string): boolean =>
+    directiveValues(name).some((value) => value !== 'no');
   const view = {
     hidden: [
-      ...(is('PrivateTmp') ? ['/tmp', '/var/tmp'] : []),
-      ...(is('ProtectHome') ? ['/home', '/root'] : []),
+      ...(isEnabled('PrivateTmp') ? ['/tmp', '/var/tmp'] : []),
+      ...(isEnabled('ProtectHome') ? ['/home', '/root'] : []),
     ],
     shown: [home],
-    writable: is('ProtectSystem')
+    writable: isEnabled('ProtectSystem')
       ? [
           home,
           '/tmp',
-          ...all('ReadWritePaths').flatMap((paths) => paths.split(/(?:^| )-?/).filter(Boolean)),
+          ...directiveValues('ReadWritePaths').flatMap((paths) =>
+            paths.split(/(?:^| )-?/).filter(Boolean),
+          ),
         ]
       : undefined,
-    protectsTunables: is('ProtectKernelTunables'),
+    protectsTunables: isEnabled('ProtectKernelTunables'),
   };
-  const calls = await allowedCalls(all('SystemCallFilter'));
-  for (const call of is('RestrictNamespaces') ? ['setns', 'unshare'] : []) calls.delete(call);
-  const families = all('RestrictAddressFamilies').flatMap((names) => names.split(' '));
-  return [...inView(view), ...unitRights(), await compileFilter(home, calls, families)];
+  const calls = await allowedCalls(directiveValues('SystemCallFilter'));
+  for (const call of isEnabled('RestrictNamespaces') ? ['setns', 'unshare'] : [])
+    calls.delete(call);
+  const families = directiveValues('RestrictAddressFamilies').flatMap((names) => names.split(' '));
+  return [...mountPrefix(view), ...unitCapabilities(), await compileFilter(home, calls, families)];
 }
 
 /** The same for the agent's container in the manifests, which are rendered from the chart. Its host must have the volumes' directories. */
-export function podSandbox(home: string): Prefix {
+export function podSandbox(home: string): CommandPrefix {
   const manifests = parseManifests(
-    readFileSync(join(tree, 'deploy/kubernetes/agent.yaml'), 'utf8'),
+    readFileSync(join(repoRoot, 'deploy/kubernetes/agent.yaml'), 'utf8'),
   );
-  const pod = podOf(find(manifests, 'DaemonSet', 'hedgerow'));
+  const pod = podOf(findManifest(manifests, 'DaemonSet', 'hedgerow'));
   const agent = pod && containersOf(pod).find(({ name }) => name === 'agent');
   if (pod === undefined || agent === undefined) throw new Error('the manifests have no agent');
   const directories = pod.volumes.filter(({ hostPath }) => hostPath?.type === 'DirectoryOrCreate');
@@ -86,19 +90,23 @@ export function podSandbox(home: string): Prefix {
   );
   const shown = [home, ...mounted.map((path) => path.replace(/^\/var\/run\//, '/run/'))];
   const view = { hidden: ['/run', '/tmp'], shown, writable: shown };
-  const ownPids =
+  const pidNamespace =
     'hostPID' in pod && pod.hostPID === true
       ? []
       : ['unshare', '--pid', '--mount-proc', '--kill-child'];
-  return [...ownPids, ...inView(view), ...onlyRights(agent.securityContext.capabilities.add ?? [])];
+  return [
+    ...pidNamespace,
+    ...mountPrefix(view),
+    ...onlyCapabilities(agent.securityContext.capabilities.add ?? []),
+  ];
 }
 
-function inView({ hidden, shown, writable, protectsTunables }: View): Prefix {
+function mountPrefix({ hidden, shown, writable, protectsTunables }: MountLayout): CommandPrefix {
   const tunables = [
     '/proc/sys',
     ...(writable ?? []).filter((path) => path.startsWith('/proc/sys/')),
   ];
-  const reboundPaths = [...shown, tree, dirname(process.execPath)].filter((path) =>
+  const reboundPaths = [...shown, repoRoot, dirname(process.execPath)].filter((path) =>
     hidden.some((each) => path.startsWith(`${each}/`)),
   );
   const script = [

@@ -5,9 +5,9 @@ import { createCleanup } from '../support/cleanup.ts';
 import { addressOf, callCni } from '../support/cni.ts';
 import { createHostCluster, type HostNode, ownersOf } from '../support/hostCluster.ts';
 import { requires } from '../support/requires.ts';
-import { hedgerow, hedgerowIpam, networkOf } from '../support/testNode.ts';
+import { hedgerow, hedgerowIpam, networkConfig } from '../support/testNode.ts';
 import { until } from '../support/until.ts';
-import { prefixesOf } from './registers.ts';
+import { prefixesWithUse } from './registers.ts';
 
 const needs = { root: true, netns: true, binaries: ['ip', hedgerow, hedgerowIpam] };
 /** The reclaim delay is shortened from an hour to 3 s. The hold-down keeps its default. */
@@ -21,7 +21,7 @@ test.skipIf(requires(needs))("reclaiming a dead agent's reserve causes no duplic
   const [first, , dead] = members as [HostNode, HostNode, HostNode];
   const given: string[] = [];
   const add = async ({ node }: HostNode, address = ''): Promise<true> => {
-    const config = networkOf(node.place.runDir, { waitMs: 20_000 });
+    const config = networkConfig(node.place.runDir, { waitMs: 20_000 });
     const wish = address === '' ? {} : { args: `IP=${address}` };
     const containerId = `c${given.length}`;
     const call = { plugin: hedgerowIpam, verb: 'ADD', config, containerId, ...wish } as const;
@@ -35,11 +35,11 @@ test.skipIf(requires(needs))("reclaiming a dead agent's reserve causes no duplic
     async () => {
       const status = await dead.agent.status();
       return (
-        status.guardians.reachable >= 2 && prefixesOf(status, 'committed').length > 1 && status
+        status.guardians.reachable >= 2 && prefixesWithUse(status, 'committed').length > 1 && status
       );
     },
   );
-  const reserve = prefixesOf(before, 'reserve');
+  const reserve = prefixesWithUse(before, 'reserve');
   await dead.agent.kill();
   const map = await until('its reserve belongs to others', async () => {
     const now = await first.agent.map();

@@ -7,7 +7,7 @@ import { createLan } from '../support/namespaces.ts';
 import { requires } from '../support/requires.ts';
 import { createHome, hedgerow } from '../support/testNode.ts';
 import { until } from '../support/until.ts';
-import { createTypedHost, lastLine, pageLine, shows, type TypedHost } from './typedHost.ts';
+import { createShellHost, lastLine, pageLine, pageShowsLine, type ShellHost } from './typedHost.ts';
 
 const path = 'docs/reference/pools.md';
 const page = openPage('reference/pools.md');
@@ -18,12 +18,12 @@ describe.skipIf(requires({ root: true, netns: true, binaries: ['nsenter', 'ip', 
   'a cluster that follows the pools reference',
   () => {
     const cleanup = createCleanup();
-    let alder: TypedHost;
-    let birch: TypedHost;
+    let alder: ShellHost;
+    let birch: ShellHost;
     let count = 0;
 
     /** The address of a new container, or the message of the refusal. */
-    async function start(node: TypedHost, ipam: object = { pools: ['lan'] }): Promise<string> {
+    async function start(node: ShellHost, ipam: object = { pools: ['lan'] }): Promise<string> {
       const config = {
         cniVersion: '1.0.0',
         name: 'lan',
@@ -39,14 +39,14 @@ describe.skipIf(requires({ root: true, netns: true, binaries: ['nsenter', 'ip', 
 
     async function typeShown(command: string): Promise<void> {
       const { stdout } = await alder.type(line(command));
-      expect(stdout.split('\n').filter((row) => !shows(path, row))).toEqual([]);
+      expect(stdout.split('\n').filter((row) => !pageShowsLine(path, row))).toEqual([]);
     }
 
     beforeAll(async () => {
       const lan = await createLan(cleanup);
       const home = createHome(cleanup);
-      const make = async (name: string, address: string): Promise<TypedHost> =>
-        createTypedHost(cleanup, home, await lan.addHost(name, address), { name, config: '' });
+      const make = async (name: string, address: string): Promise<ShellHost> =>
+        createShellHost(cleanup, home, await lan.addHost(name, address), { name, config: '' });
       [alder, birch] = [await make('alder', '192.0.2.11'), await make('birch', '192.0.2.12')];
     });
     afterAll(() => cleanup.run());

@@ -7,18 +7,18 @@ import { fileURLToPath } from 'node:url';
 import type { Cleanup } from '../support/cleanup.ts';
 import type { Host } from '../support/namespaces.ts';
 import { createPrivateHost, type PrivateHost } from '../support/privateHost.ts';
-import type { Ran } from '../support/run.ts';
+import type { RunResult } from '../support/run.ts';
 
 const checkout = fileURLToPath(new URL('../..', import.meta.url));
 /** Runs a line in the checkout with `dist/bin` on the PATH, as the README advises. */
 const SHELL = 'cd "$0" && PATH="$PWD/dist/bin:$PATH" && eval "$1"';
 
 /** A host that runs shell commands. */
-export interface TypedHost {
+export interface ShellHost {
   readonly name: string;
   readonly host: PrivateHost;
   /** Types a line; rejects when it fails. */
-  type(line: string): Promise<Ran>;
+  type(line: string): Promise<RunResult>;
   /** Types a line that stays in the foreground, such as an agent. */
   start(line: string): void;
   /** Ends what was started last, as a loss of power does. */
@@ -26,15 +26,15 @@ export interface TypedHost {
 }
 
 /** A host of this name and place on the link, whose agent has the options of `config`. */
-export async function createTypedHost(
+export async function createShellHost(
   cleanup: Cleanup,
   home: string,
-  on: Host,
+  lanHost: Host,
   { name, config }: { readonly name: string; readonly config: string },
-): Promise<TypedHost> {
+): Promise<ShellHost> {
   const runDir = join(home, name);
   mkdirSync(runDir);
-  const host = await createPrivateHost(cleanup, runDir, { on, name });
+  const host = await createPrivateHost(cleanup, runDir, { on: lanHost, name });
   await host.write('/etc/hedgerow/config.yaml', config);
   let child: ChildProcess | undefined;
   let ended = Promise.resolve();
@@ -68,13 +68,13 @@ export function pageLine(page: string, start: string): string {
 }
 
 /** True if the page shows this line of output, ignoring node names and numbers. */
-export function shows(page: string, line: string): boolean {
-  const plain = (text: string): string =>
+export function pageShowsLine(page: string, line: string): boolean {
+  const normalize = (text: string): string =>
     text
       .replaceAll(/\w+ \(12D3KooW\w+(\.\.\.)?\)/g, 'NODE')
       .replaceAll(/\d+/g, '#')
       .replaceAll(/\s+/g, ' ');
-  return plain(readFileSync(join(checkout, page), 'utf8')).includes(plain(line.trim()));
+  return normalize(readFileSync(join(checkout, page), 'utf8')).includes(normalize(line.trim()));
 }
 
 /** Returns the last line of a command's output: a token, or its outcome. */

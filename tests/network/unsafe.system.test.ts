@@ -14,8 +14,8 @@ import {
   type HostNode,
   ownersOf,
   untilGuardedByAllOthers,
-  untilOneMap,
-  untilOwnedOnce,
+  untilMapsAgree,
+  untilNoOverlaps,
 } from '../support/hostCluster.ts';
 import { requires } from '../support/requires.ts';
 import { hedgerow, hedgerowIpam } from '../support/testNode.ts';
@@ -134,7 +134,7 @@ describe.skipIf(blocked)('after three of five machines are permanently lost', ()
     const resting = await has(heir(), 'resting');
     const isResting = (block: string): boolean => resting.some((prefix) => isIn(block, prefix));
     expect(open.filter((block) => !isResting(block))).toEqual([]);
-    const map = await untilOneMap(living);
+    const map = await untilMapsAgree(living);
     expect(ownersOf(map, pool).toSorted()).toEqual(living.map(({ id }) => id).toSorted());
   });
 
@@ -154,12 +154,12 @@ describe.skipIf(blocked)('after three of five machines are permanently lost', ()
     expect(early.filter((address) => open.some((block) => isIn(`${address}/32`, block)))).toEqual(
       [],
     );
-    const map = await untilOneMap(living);
+    const map = await untilMapsAgree(living);
     for (const prefix of open) expect(ownersOf(map, prefix)).toEqual([heir().id]);
     const statuses = await Promise.all(living.map(({ agent }) => agent.status()));
     const holdings = statuses.flatMap(({ pools }) => pools.flatMap((each) => each.holdings));
     expect(holdings.reduce((sum, { size }) => sum + size, 0)).toBe(poolSize);
-    await untilOwnedOnce(living);
+    await untilNoOverlaps(living);
     expect(statuses.flatMap(({ alarms }) => alarms)).toEqual([]);
   });
 
@@ -172,6 +172,6 @@ describe.skipIf(blocked)('after three of five machines are permanently lost', ()
     });
     expect(status.alarms.map(({ code }) => code)).toContain('forgotten');
     expect((await back.node.cni('ADD', 'too-late', { waitMs: 0 })).ok).toBe(false);
-    await untilOwnedOnce(living);
+    await untilNoOverlaps(living);
   });
 });

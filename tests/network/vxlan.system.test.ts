@@ -3,14 +3,14 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import type { DrainReport } from '../../packages/node-agent/src/contract/drains.ts';
 import { createCleanup } from '../support/cleanup.ts';
-import { pings } from '../support/namespaces.ts';
+import { canPing } from '../support/namespaces.ts';
 import { requires } from '../support/requires.ts';
 import { shellIn } from '../support/subnets.ts';
 import { until } from '../support/until.ts';
 import {
+  addressInReserve,
   createRoutedCluster,
   doctor,
-  inReserve,
   leftovers,
   type Member,
   type Pod,
@@ -76,7 +76,7 @@ describe.skipIf(blocked)('routes: vxlan', () => {
 
   test('a packet to a free address does not return to the router', async () => {
     const inBlock = pa.addresses.map((address) => address.replace(/\w+$/, '33'));
-    for (const free of [...inBlock, await inReserve(a)])
+    for (const free of [...inBlock, await addressInReserve(a)])
       await expect(shellIn(a.host, `ip route get ${free}`)).rejects.toThrow(/Invalid argument/);
   });
 
@@ -86,8 +86,8 @@ describe.skipIf(blocked)('routes: vxlan', () => {
     await a.agent.stop();
     await untilReached(pa, pb);
     await shellIn(a.host, `ip address add 198.18.1.9/24 dev eth0; ip route add ${route}`);
-    expect(await pings(a.host, b.host.address)).toBe(true);
-    expect(await pings(pa, pb.addresses[0] ?? '')).toBe(false);
+    expect(await canPing(a.host, b.host.address)).toBe(true);
+    expect(await canPing(pa, pb.addresses[0] ?? '')).toBe(false);
     await shellIn(a.host, `ip route delete ${route}; ip address delete 198.18.1.9/24 dev eth0`);
   });
 

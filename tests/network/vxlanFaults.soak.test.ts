@@ -3,16 +3,16 @@
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
 import { createCleanup } from '../support/cleanup.ts';
-import { timing } from '../support/hostCluster.ts';
-import { pings } from '../support/namespaces.ts';
+import { shortTimerFlags } from '../support/hostCluster.ts';
+import { canPing } from '../support/namespaces.ts';
 import { requires } from '../support/requires.ts';
 import { shellIn } from '../support/subnets.ts';
 import { createNode } from '../support/testNode.ts';
 import { until } from '../support/until.ts';
 import {
+  addressInReserve,
   createRoutedCluster,
   doctor,
-  inReserve,
   type Member,
   type Pod,
   type RoutedCluster,
@@ -47,7 +47,7 @@ describe.skipIf(blocked)('routes: vxlan under faults', () => {
         '',
       );
       await node.join(token ?? '');
-      await node.start(...timing, '--routes', 'vxlan').untilReady();
+      await node.start(...shortTimerFlags, '--routes', 'vxlan').untilReady();
     }
     [pa, pb, pc] = await Promise.all([
       startPod(cluster, a),
@@ -59,7 +59,7 @@ describe.skipIf(blocked)('routes: vxlan under faults', () => {
 
   test("the former owner forwards to a block that moved while the sender's agent was down", async () => {
     for (const to of [pb, pc]) await untilReached(pa, to);
-    const address = await inReserve(b);
+    const address = await addressInReserve(b);
     await a.agent.stop();
     const moved = await startPod(cluster, c, { runtimeConfig: { ips: [address] } });
     expect(moved.addresses).toContain(address);
@@ -104,7 +104,7 @@ describe.skipIf(blocked)('routes: vxlan under faults', () => {
       await until(`${pool} answers`, () =>
         new RegExp(`continues: ${pool}.* answered the probe via`).test(logs()),
       );
-    c.agent = c.node.start(...timing, '--routes', 'vxlan');
+    c.agent = c.node.start(...shortTimerFlags, '--routes', 'vxlan');
     await until(
       'c gives up its addresses',
       async () =>
@@ -118,7 +118,7 @@ describe.skipIf(blocked)('routes: vxlan under faults', () => {
       'a drops b',
       async () => !(await shellIn(a.host, 'bridge fdb; nft list ruleset')).includes(b.host.address),
     );
-    expect(await pings(pb, pa.addresses[0] ?? '')).toBe(false);
+    expect(await canPing(pb, pa.addresses[0] ?? '')).toBe(false);
   });
 });
 

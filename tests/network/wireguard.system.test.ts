@@ -10,7 +10,15 @@ import { requires } from '../support/requires.ts';
 import { thisBuild } from '../support/testNode.ts';
 import { until } from '../support/until.ts';
 import { leftovers, type Member, type Pod, restart, startPod, statusOf } from './routedCluster.ts';
-import { binaries, delivers, doctor, goDown, on, Site, untilDelivered } from './wireguardHosts.ts';
+import {
+  binaries,
+  canDeliver,
+  doctor,
+  forceDown,
+  runOn,
+  Site,
+  untilDelivered,
+} from './wireguardHosts.ts';
 
 const blocked = requires({ root: true, netns: true, binaries });
 const cleanup = createCleanup();
@@ -48,12 +56,12 @@ async function runFaults(mode: string) {
   await untilDelivered(pc, pb);
   await finish('stopped agent');
 
-  for (const { host } of [a, b, c]) await on(host, 'nft flush ruleset');
+  for (const { host } of [a, b, c]) await runOn(host, 'nft flush ruleset');
   await untilDelivered(pc, pb);
   await finish('flushed firewall');
 
   await a.node.json('member', 'revoke', 'c', '--yes');
-  await until('c is cut off', async () => !(await delivers(pc, pa.addresses)));
+  await until('c is cut off', async () => !(await canDeliver(pc, pa.addresses)));
   await untilDelivered(pa, pb);
   await finish('revocation');
   return { site, readable, a, b, c, pa, pb, pc };
@@ -71,7 +79,7 @@ async function changePools(site: Site, a: Member, b: Member, pa: Pod): Promise<v
   const untilGuarded = async (prefix: string): Promise<void> => {
     for (const { host } of [a, b])
       await until(`${host.name} guards ${prefix}`, async () =>
-        (await on(host, 'ip route show type blackhole')).includes(prefix),
+        (await runOn(host, 'ip route show type blackhole')).includes(prefix),
       );
   };
 
@@ -91,11 +99,11 @@ async function changePools(site: Site, a: Member, b: Member, pa: Pod): Promise<v
   await a.node.json('migration', 'begin', 'east', '--range', '10.246.1.128/25');
   await until(
     'a lets traffic pass to the old network',
-    async () => !(await on(a.host, 'nft list ruleset | grep drop')).includes('10.246.'),
+    async () => !(await runOn(a.host, 'nft list ruleset | grep drop')).includes('10.246.'),
   );
   await untilDelivered(pa, first);
   const { tunnel } = await statusOf(a);
-  await on(a.host, `ip link delete ${tunnel?.device}w`);
+  await runOn(a.host, `ip link delete ${tunnel?.device}w`);
   await untilDelivered(pa, second);
   expect(await site.sawPayload(), 'a migration without the device').toBe(false);
 }
@@ -103,7 +111,7 @@ async function changePools(site: Site, a: Member, b: Member, pa: Pod): Promise<v
 /** Starts a copy of a member beside it. Any handshake of the copy would take the original's traffic. */
 async function startCopy(site: Site, original: Member): Promise<void> {
   const host = await site.addHost('copy');
-  await on(
+  await runOn(
     host,
     `nft 'add table inet sent; add chain inet sent output { type filter hook output priority 0; }
       add rule inet sent output udp dport 4710 counter'`,
@@ -113,7 +121,7 @@ async function startCopy(site: Site, original: Member): Promise<void> {
     (await statusOf(copy)).alarms.some(({ code }) => code === 'clone'),
   );
   await copy.agent.stop();
-  expect(await on(host, 'nft list table inet sent')).toContain('counter packets 0 ');
+  expect(await runOn(host, 'nft list table inet sent')).toContain('counter packets 0 ');
 }
 
 describe.skipIf(blocked).concurrent('a router between the hosts', { timeout: 420_000 }, () => {
@@ -133,32 +141,35 @@ describe.skipIf(blocked).concurrent('a router between the hosts', { timeout: 420
     const { site, readable, a, b, c, pa, pb, pc } = await runFaults('wireguard');
     expect(readable).toEqual([]);
     const device = `${(await statusOf(a)).tunnel?.device}w`;
-    await until('a drops the peer', async () => !(await on(a.host, 'wg')).includes(c.host.address));
+    await until(
+      'a drops the peer',
+      async () => !(await runOn(a.host, 'wg')).includes(c.host.address),
+    );
     await until('c is forgotten', () => a.node.json('forget', 'c', '--yes'));
 
     expect((await a.node.cli('status')).stdout).toContain('encrypted with WireGuard');
     expect(await doctor(a)).toContain('on b answers through wireguard on UDP port 4710');
-    await on(
+    await runOn(
       pa,
       `ping -c2 -i0.2 -w30 -s3000 ${pb.addresses[0]} || ping -c1 -s3000 ${pb.addresses[0]}`,
     );
     // WireGuard changes some bits at both ends of a key.
-    const secret = (await on(a.host, `wg show ${device} private-key`)).slice(4, 36);
+    const secret = (await runOn(a.host, `wg show ${device} private-key`)).slice(4, 36);
     for (const path of [`${a.node.place.runDir}/kernel.json`, a.node.place.logFile])
       expect(readFileSync(path, 'utf8')).not.toContain(secret);
 
     const hasFound = ({ node }: Member): boolean =>
       /continues: .* answered the probe via/.test(readFileSync(node.place.logFile, 'utf8'));
     await until('the probe finds the removed host', () => [a, b].some(hasFound), 90_000);
-    for (const { addresses } of [pa, pb]) expect(await delivers(pc, addresses)).toBe(false);
+    for (const { addresses } of [pa, pb]) expect(await canDeliver(pc, addresses)).toBe(false);
 
     // c has neither an agent nor firewall rules, while b's agent repairs the device.
     for (const command of [`set ${device} down`, `delete ${device}`]) {
-      for (const { host } of [b, c]) await on(host, `ip link ${command}`);
-      expect(await delivers(pc, pa.addresses)).toBe(false);
+      for (const { host } of [b, c]) await runOn(host, `ip link ${command}`);
+      expect(await canDeliver(pc, pa.addresses)).toBe(false);
       await untilDelivered(pb, pa);
     }
-    await on(b.host, `touch /run/wireguard/no-module; ip link delete ${device}`);
+    await runOn(b.host, `touch /run/wireguard/no-module; ip link delete ${device}`);
     await until('b reports the failure', async () =>
       JSON.stringify(await statusOf(b)).includes('modprobe'),
     );
@@ -167,14 +178,14 @@ describe.skipIf(blocked).concurrent('a router between the hosts', { timeout: 420
     );
     expect(await site.sawPayload()).toBe(false);
 
-    await on(b.host, 'rm /run/wireguard/no-module');
+    await runOn(b.host, 'rm /run/wireguard/no-module');
     await untilDelivered(pb, pa);
     await startCopy(site, b);
 
     // A client keeps sending to a removed container, while that container's host goes down.
     site.keepSending(pb, pa.addresses, 2);
     await pa.remove();
-    await goDown(a);
+    await forceDown(a);
     expect(await leftovers(a)).toBe('');
     expect(await site.sawPayload(), 'down').toBe(false);
   });
@@ -213,7 +224,7 @@ describe.skipIf(blocked).concurrent('a router between the hosts', { timeout: 420
       (await statusOf(b)).waiting.some(({ cause }) => cause === 'encryption'),
     );
     site.keepSending(pb, pa.addresses);
-    expect(await delivers(pb, pa.addresses)).toBe(false);
+    expect(await canDeliver(pb, pa.addresses)).toBe(false);
     await restart(b, 'wireguard', '--zone', 'east');
     await untilDelivered(pa, pb);
     expect(await site.sawPayload()).toBe(false);

@@ -7,12 +7,12 @@ import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
 import { cpSync, existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import type { Cleanup } from '../support/cleanup.ts';
-import { timing } from '../support/hostCluster.ts';
+import { shortTimerFlags } from '../support/hostCluster.ts';
 import type { Host, Namespace } from '../support/namespaces.ts';
 import { mustRun, run } from '../support/run.ts';
-import { createSubnets, forward, type Subnets, shellIn } from '../support/subnets.ts';
+import { createSubnets, enableForwarding, type Subnets, shellIn } from '../support/subnets.ts';
 import { createHome, createNode, hedgerow, type Programs, thisBuild } from '../support/testNode.ts';
-import { unitRights } from '../support/unitRights.ts';
+import { unitCapabilities } from '../support/unitRights.ts';
 import { until } from '../support/until.ts';
 import type { Member, Pod } from './routedCluster.ts';
 
@@ -41,23 +41,23 @@ PATH=$0/bin:$PATH exec "$@"`;
 const deleteDevices = `for device in $(ls /sys/class/net | grep hedgerow); do ip link delete $device; done`;
 
 /** Runs a shell script as a program of this host would, and resolves to its output. */
-export async function on({ enter }: Namespace, script: string): Promise<string> {
+export async function runOn({ enter }: Namespace, script: string): Promise<string> {
   const [program = '', ...args] = enter;
   return (await mustRun(program, [...args, 'sh', '-ec', script])).stdout;
 }
 
 /** What `doctor` prints on the member's host, in one line. */
 export function doctor({ host, node: { place } }: Member): Promise<string> {
-  return on(
+  return runOn(
     host,
     `${hedgerow} doctor --state ${place.stateDir} --run ${place.runDir} | tr -s ' \n' ' '`,
   );
 }
 
 /** Stops the agent, and runs `down --force`. That needs the default directories, so it gets private copies of the member's. */
-export async function goDown({ host, node: { place }, agent }: Member): Promise<void> {
+export async function forceDown({ host, node: { place }, agent }: Member): Promise<void> {
   await agent.stop();
-  await on(
+  await runOn(
     { ...host, enter: [...host.enter, 'unshare', '--mount', '--pid', '--fork'] },
     `for folder in /run /var/lib /etc/hedgerow; do [ ! -e $folder ] || mount -t tmpfs -o mode=755 tmpfs $folder; done
     boot=/proc/sys/kernel/random/boot_id
@@ -68,7 +68,7 @@ export async function goDown({ host, node: { place }, agent }: Member): Promise<
 }
 
 /** Sends the payload once to each address. True if all answer. */
-export async function delivers(from: Namespace, addresses: readonly string[]): Promise<boolean> {
+export async function canDeliver(from: Namespace, addresses: readonly string[]): Promise<boolean> {
   const [program = '', ...args] = [...from.enter, 'ping', '-c1', '-W0.5', ...pattern];
   const results = await Promise.all(addresses.map((address) => run(program, [...args, address])));
   return results.every(({ code }) => code === 0);
@@ -76,7 +76,7 @@ export async function delivers(from: Namespace, addresses: readonly string[]): P
 
 /** Waits until the payload reaches all addresses of a container. */
 export async function untilDelivered(from: Pod, to: Pod): Promise<void> {
-  await until(`${from.name} reaches ${to.name}`, () => delivers(from, to.addresses), 60_000);
+  await until(`${from.name} reaches ${to.name}`, () => canDeliver(from, to.addresses), 60_000);
 }
 
 /** A router with its hosts, which form one cluster. */
@@ -118,7 +118,7 @@ export class Site {
       mkdirSync(path, { recursive: true });
     writeFileSync(`${folder}/bin/ip`, ipWithWireguard, { mode: 0o755 });
     this.#newBootId(host);
-    await shellIn(host, `${forward} net.ipv6.conf.default.accept_dad=0`);
+    await shellIn(host, `${enableForwarding} net.ipv6.conf.default.accept_dad=0`);
     // wireguard-go ends with its device.
     this.#cleanup.add(
       `the devices of ${name}`,
@@ -138,14 +138,14 @@ export class Site {
       this.#cleanup,
       this.#home,
       name,
-      [...host.enter, ...unitRights()],
+      [...host.enter, ...unitCapabilities()],
       '',
     );
     node.install(programs);
     if (this.#founder === undefined) await node.init(...this.#pools);
     else
       await node.join((await this.#founder.node.json<{ token: string }>('token', 'create')).token);
-    const member = { host, node, agent: node.start(...timing, '--routes', ...mode) };
+    const member = { host, node, agent: node.start(...shortTimerFlags, '--routes', ...mode) };
     await member.agent.untilReady();
     this.#founder ??= member;
     return member;
@@ -155,7 +155,7 @@ export class Site {
   async addCopy({ node: original }: Member, host: Host, mode: string): Promise<Member> {
     const node = await createNode(this.#cleanup, this.#home, 'copy', host.enter, '');
     cpSync(original.place.stateDir, node.place.stateDir, { recursive: true });
-    return { host, node, agent: node.start(...timing, '--routes', mode) };
+    return { host, node, agent: node.start(...shortTimerFlags, '--routes', mode) };
   }
 
   /** Leaves only the member's disk and its uplink. */

@@ -6,7 +6,7 @@ import { createCleanup } from '../support/cleanup.ts';
 import { requires } from '../support/requires.ts';
 import { until } from '../support/until.ts';
 import { type Member, restart, startPod, statusOf } from './routedCluster.ts';
-import { binaries, delivers, doctor, on, Site, untilDelivered } from './wireguardHosts.ts';
+import { binaries, canDeliver, doctor, runOn, Site, untilDelivered } from './wireguardHosts.ts';
 
 describe.skipIf(requires({ root: true, netns: true, binaries }))('routes: wireguard', () => {
   const cleanup = createCleanup();
@@ -16,7 +16,7 @@ describe.skipIf(requires({ root: true, netns: true, binaries }))('routes: wiregu
     const site = await Site.create(cleanup);
     const a = await site.addMember(await site.addHost('a'), ['wireguard']);
     const b = await site.addMember(await site.addHost('b'), ['wireguard']);
-    await on(
+    await runOn(
       site.subnets.router,
       `nft 'insert rule inet cloud forward oifname port3 ct state new drop
         add chain inet cloud nat { type nat hook postrouting priority 100; }
@@ -30,7 +30,7 @@ describe.skipIf(requires({ root: true, netns: true, binaries }))('routes: wiregu
     const pb = await startPod(site.subnets, b);
     await untilDelivered(pb, pc);
     // The router drops b's packets from its new address until c has sent to it.
-    await on(
+    await runOn(
       b.host,
       'ip address flush dev eth0; ip address add 198.18.2.9/24 dev eth0; ip route add default via 198.18.2.1',
     );
@@ -66,16 +66,16 @@ describe.skipIf(requires({ root: true, netns: true, binaries }))('routes: wiregu
   test('connects four hosts over IPv6 with an MTU of 1280, on the usual inner port', async () => {
     const site = await Site.create(cleanup);
     const { router } = site.subnets;
-    await on(router, 'nft add rule inet cloud forward ip6 daddr 2001:db8::/32 accept');
+    await runOn(router, 'nft add rule inet cloud forward ip6 daddr 2001:db8::/32 accept');
     const pods = [];
     for (const n of [1, 2, 3, 4]) {
       const host = await site.addHost(`h${n}`);
       const subnet = `2001:db8:${n}:`;
-      await on(
+      await runOn(
         router,
         `ip link set port${n} mtu 1280; ip address add ${subnet}:1/64 dev port${n} nodad`,
       );
-      await on(
+      await runOn(
         host,
         `ip link set eth0 mtu 1280; ip address add ${subnet}:2/64 dev eth0 nodad; ip route add default via ${subnet}:1`,
       );
@@ -85,14 +85,14 @@ describe.skipIf(requires({ root: true, netns: true, binaries }))('routes: wiregu
     for (const from of pods)
       for (const address of pods.flatMap(({ addresses }) => addresses))
         await until(`large packets reach ${address}`, () =>
-          on(from, `ping -c1 -W1 -s3000 ${address}`),
+          runOn(from, `ping -c1 -W1 -s3000 ${address}`),
         );
   });
 
   test('turns IPv6 on for its device, and doctor names a member without a handshake', async () => {
     const site = await Site.create(cleanup);
     const { router } = site.subnets;
-    await on(
+    await runOn(
       router,
       `nft 'add table inet blocked; add chain inet blocked forward { type filter hook forward priority 0; }
         add rule inet blocked forward udp dport 4710 drop'`,
@@ -100,12 +100,12 @@ describe.skipIf(requires({ root: true, netns: true, binaries }))('routes: wiregu
     const a = await site.addMember(await site.addHost('a'), ['wireguard']);
     await a.node.json('pool', 'set', 'six', 'routes=none');
     const host = await site.addHost('b');
-    await on(host, 'sysctl -qw net.ipv6.conf.all.disable_ipv6=1');
+    await runOn(host, 'sysctl -qw net.ipv6.conf.all.disable_ipv6=1');
     const b = await site.addMember(host, ['wireguard']);
     expect(await doctor(b)).not.toContain('PROBLEM port');
     await until('doctor names b', async () => (await doctor(a)).includes('no handshake with b at'));
-    await on(router, 'nft delete table inet blocked');
+    await runOn(router, 'nft delete table inet blocked');
     const { addresses } = await startPod(site.subnets, a);
-    await until('b reaches a container', () => delivers(host, addresses.slice(0, 1)), 60_000);
+    await until('b reaches a container', () => canDeliver(host, addresses.slice(0, 1)), 60_000);
   });
 });

@@ -7,7 +7,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { AgentProcess } from '../support/agentProcess.ts';
 import { createCleanup } from '../support/cleanup.ts';
 import { addressOf, type CniAnswer, callCni, debianPluginDir } from '../support/cni.ts';
-import { createLan, type Host, ip, type Lan, pings } from '../support/namespaces.ts';
+import { canPing, createLan, type Host, ip, type Lan } from '../support/namespaces.ts';
 import { formCluster } from '../support/processCluster.ts';
 import { type ReleaseBuild, releaseBuild } from '../support/releases.ts';
 import { requires } from '../support/requires.ts';
@@ -156,7 +156,7 @@ describe.skipIf(requires(needs))('pools by zone', { timeout: 180_000 }, () => {
       });
       expect(answer?.ips).toMatchObject([{ gateway: `${subnet}.1` }]);
       for (const each of Object.values(subnets))
-        await until('the router answers', () => pings(pod, `${each}.1`));
+        await until('the router answers', () => canPing(pod, `${each}.1`));
       await lan.remove(pod);
     }
   });

@@ -12,13 +12,13 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { packages, runtimeText } from '../callers/dockerHost.ts';
+import { crunWrapperScript, packages } from '../callers/dockerHost.ts';
 import type { Cleanup } from '../support/cleanup.ts';
 import { debianRoot } from '../support/debianRoot.ts';
 import { goSettings } from '../support/goSettings.ts';
 import { type LossyDisk, mountLossyDisk } from '../support/lossyDisk.ts';
 import type { Host } from '../support/namespaces.ts';
-import { mustRun, type Ran, run } from '../support/run.ts';
+import { mustRun, type RunResult, run } from '../support/run.ts';
 import { until } from '../support/until.ts';
 
 type Runtime = 'docker' | 'podman' | 'containerd';
@@ -29,7 +29,7 @@ export interface BareHost {
   /** The words that run a command on it. */
   enter(): readonly string[];
   /** Runs a Bash script in /root, and resolves whatever its exit code. */
-  try(script: string): Promise<Ran>;
+  try(script: string): Promise<RunResult>;
   /** The output of a script. Rejects if one of its commands fails. */
   sh(script: string): Promise<string>;
   /** Cuts the power, discards the kernel's state apart from `eth0`, and boots from the same disk. */
@@ -78,7 +78,7 @@ const goVariables = Object.entries(process.env['VITEST'] ? goSettings : {}).map(
 
 /** The runtimes get no cgroup controllers and no overlay file system. Their network settings are the defaults. */
 const files = {
-  'usr/local/bin/runc': runtimeText,
+  'usr/local/bin/runc': crunWrapperScript,
   'etc/systemd/system.conf.d/go.conf': `[Manager]\nDefaultEnvironment=${goVariables.join(' ')}\n`,
   'etc/docker/daemon.json': '{"storage-driver":"vfs","exec-opts":["native.cgroupdriver=cgroupfs"]}',
   'etc/containers/containers.conf':
@@ -87,15 +87,18 @@ const files = {
     '[storage]\ndriver="vfs"\ngraphroot="/var/lib/containers/storage"\nrunroot="/run/containers/storage"\n',
 };
 
-const image = 'tar -C /srv/busybox -c .';
+const imageTarCommand = 'tar -C /srv/busybox -c .';
 /** For each runtime, the scripts for a host with it and without it. */
-const setUp: Record<Runtime, readonly [string, string]> = {
+const runtimeSetupScripts: Record<Runtime, readonly [string, string]> = {
   containerd: ['systemctl enable --now containerd', 'rm /usr/bin/containerd'],
   docker: [
-    `systemctl enable --now docker; ${image} | docker import -c 'CMD ["sh"]' - busybox`,
+    `systemctl enable --now docker; ${imageTarCommand} | docker import -c 'CMD ["sh"]' - busybox`,
     'rm /usr/sbin/dockerd /usr/bin/docker',
   ],
-  podman: [`${image} | podman import -c CMD=sh - docker.io/library/busybox`, 'rm /usr/bin/podman'],
+  podman: [
+    `${imageTarCommand} | podman import -c CMD=sh - docker.io/library/busybox`,
+    'rm /usr/bin/podman',
+  ],
 };
 
 const namespaces = ['--mount', '--pid', '--uts', '--ipc', '--cgroup'];
@@ -164,7 +167,7 @@ export async function createBareHost(cleanup: Cleanup, options: Options): Promis
   await host.sh(
     'mkdir -p /srv/busybox/{bin,etc,tmp}; cp /usr/bin/busybox /srv/busybox/bin; chroot /srv/busybox /bin/busybox --install -s /bin',
   );
-  for (const [runtime, [present, absent]] of Object.entries(setUp))
+  for (const [runtime, [present, absent]] of Object.entries(runtimeSetupScripts))
     await host.sh(runtimes.includes(runtime as Runtime) ? present : absent);
   await syncDisks();
   return host;
@@ -204,10 +207,10 @@ export function cgroupOf({ name }: Pick<Host, 'name'>): string {
 function processesIn(group: string): readonly number[] {
   try {
     const own = readFileSync(join(group, 'cgroup.procs'), 'utf8').split('\n').filter(Boolean);
-    const below = readdirSync(group, { withFileTypes: true })
+    const descendants = readdirSync(group, { withFileTypes: true })
       .filter((entry) => entry.isDirectory())
       .flatMap(({ name }) => processesIn(join(group, name)));
-    return [...own.map(Number), ...below];
+    return [...own.map(Number), ...descendants];
   } catch {
     // The group was removed with its last process.
     return [];
@@ -221,20 +224,22 @@ function inCgroup(group: string): readonly string[] {
 /** Resolves to the words that enter the host, once systemd has begun to start its services. */
 async function boot(
   cleanup: Cleanup,
-  on: Host,
+  lanHost: Host,
   args: readonly string[],
 ): Promise<readonly string[]> {
-  const group = cgroupOf(on);
+  const group = cgroupOf(lanHost);
   mkdirSync(group);
-  cleanup.add(`host ${on.name}`, () => powerOff(on));
-  const unshare = ['nsenter', `--net=${on.path}`, 'unshare', ...namespaces, '--kill-child'];
+  cleanup.add(`host ${lanHost.name}`, () => powerOff(lanHost));
+  const unshare = ['nsenter', `--net=${lanHost.path}`, 'unshare', ...namespaces, '--kill-child'];
   const script = ['bash', join(import.meta.dirname, 'bareHost.sh'), ...args];
-  const first = spawn('env', [...inCgroup(group), ...unshare, ...script], {
+  const initProcess = spawn('env', [...inCgroup(group), ...unshare, ...script], {
     stdio: ['ignore', 'ignore', 'inherit'],
   });
-  await once(first, 'spawn');
+  await once(initProcess, 'spawn');
   return until('systemd has booted', async () => {
-    const pid = Number(readFileSync(`/proc/${first.pid}/task/${first.pid}/children`, 'utf8'));
+    const pid = Number(
+      readFileSync(`/proc/${initProcess.pid}/task/${initProcess.pid}/children`, 'utf8'),
+    );
     accessSync(`/proc/${pid}/root/run/systemd/private`);
     const enter = [
       ...inCgroup(`${group}/init.scope`),
@@ -249,8 +254,8 @@ async function boot(
   });
 }
 
-async function powerOff(on: Host): Promise<void> {
-  const group = cgroupOf(on);
+async function powerOff(lanHost: Host): Promise<void> {
+  const group = cgroupOf(lanHost);
   await until('the host is off', () => {
     const files = globSync(`${group}/**/cgroup.kill`).sort((a, b) => b.length - a.length);
     if (files.length > 0) writeFileSync(`${group}/cgroup.kill`, '1');

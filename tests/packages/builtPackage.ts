@@ -5,7 +5,7 @@ import { join, resolve } from 'node:path';
 import { targets } from '../../scripts/package/targets.ts';
 import { filesBelow, fingerprint, whenChanged } from '../../scripts/setup/fingerprint.mjs';
 import { cache, dist } from '../../scripts/setup/paths.mjs';
-import { takeTurn } from '../support/madeOnce.ts';
+import { acquireLock } from '../support/madeOnce.ts';
 import { releaseBuild } from '../support/releases.ts';
 import { mustRun } from '../support/run.ts';
 
@@ -17,7 +17,7 @@ export async function builtPackage(): Promise<string> {
   const configuredPath = process.env['TEST_DEB'];
   if (configuredPath !== undefined) return resolve(configuredPath);
   const out = join(dist, 'test-package');
-  const turn = await takeTurn(out);
+  const lock = await acquireLock(out);
   try {
     const step = {
       stamp: join(out, 'inputs'),
@@ -26,14 +26,14 @@ export async function builtPackage(): Promise<string> {
     };
     await whenChanged(step, async () => {
       rmSync(out, { recursive: true, force: true });
-      const own = targets.filter(({ arch }) => arch === process.arch);
+      const nativeTargets = targets.filter(({ arch }) => arch === process.arch);
       // This loads most of the command line, which only the first caller needs.
       const { makePackages } = await import('../../scripts/package/makePackages.ts');
-      await makePackages({ only: ['deb'], targets: own, compression: 0, out });
+      await makePackages({ only: ['deb'], targets: nativeTargets, compression: 0, out });
     });
     return globSync(join(out, '*.deb'))[0] as string;
   } finally {
-    turn.close();
+    lock.close();
   }
 }
 
@@ -41,13 +41,13 @@ export async function builtPackage(): Promise<string> {
 export async function releasePackage(commit: string): Promise<string> {
   const { tree } = await releaseBuild(commit);
   const out = join(tree, 'dist/packages');
-  const packed = (): string | undefined => globSync(join(out, '*.deb'))[0];
-  const turn = await takeTurn(out);
+  const findPackage = (): string | undefined => globSync(join(out, '*.deb'))[0];
+  const lock = await acquireLock(out);
   try {
-    if (packed() === undefined) await packRelease(tree);
-    return packed() as string;
+    if (findPackage() === undefined) await packRelease(tree);
+    return findPackage() as string;
   } finally {
-    turn.close();
+    lock.close();
   }
 }
 

@@ -7,16 +7,16 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { cache, root } from '../../scripts/setup/paths.mjs';
 import { openPage } from '../callers/docPage.ts';
 import { preparePodman } from '../callers/podman.ts';
-import { layRootfs } from '../callers/setting.ts';
+import { createRootfs } from '../callers/setting.ts';
 import { createCleanup } from '../support/cleanup.ts';
 import { addressOf, callCni } from '../support/cni.ts';
 import { createLan, type Lan } from '../support/namespaces.ts';
 import { createPrivateHost } from '../support/privateHost.ts';
 import { requires } from '../support/requires.ts';
-import { mustRun, type Ran } from '../support/run.ts';
+import { mustRun, type RunResult } from '../support/run.ts';
 import { createHome } from '../support/testNode.ts';
 import { createMachine } from './machine.ts';
-import { bootstrappedDebian, layDebian } from './roots.ts';
+import { bootstrappedDebian, createDebianRoot } from './roots.ts';
 
 const page = openPage('how-to/install.md');
 const needs = { root: true, netns: true, binaries: ['podman', 'crun', 'debootstrap', 'busybox'] };
@@ -35,7 +35,7 @@ const dockerAsPodman = `docker() {
 }`;
 
 /** Runs a script in the checkout. */
-function type(script: string): Promise<Ran> {
+function type(script: string): Promise<RunResult> {
   return mustRun('env', ['-C', root, 'sh', '-ec', `${dockerAsPodman}\n${script}`], {
     env: { STORE: store },
     timeoutMs: timeout,
@@ -82,7 +82,7 @@ describe.skipIf(requires(needs))('the Dockerfile', { timeout }, () => {
     expect((await mustRun('ar', ['t', debian])).stdout).toContain('data.tar.xz');
 
     const folder = join(home, 'alder');
-    await layDebian(folder, { debian });
+    await createDebianRoot(folder, { debian });
     const alder = createMachine(cleanup, await lan.addHost('alder', '192.0.2.1'), folder, {});
     await alder.type('apt install ./hedgerow_*.deb');
     await alder.type('hedgerow init --pool default=10.244.0.0/16');
@@ -108,7 +108,7 @@ describe.skipIf(requires(needs))('the Dockerfile', { timeout }, () => {
     mkdirSync(join(home, 'run'));
     const on = await lan.addHost('birch', '192.0.2.2');
     const birch = await createPrivateHost(cleanup, join(home, 'run'), { on });
-    await preparePodman(birch, await layRootfs(birch));
+    await preparePodman(birch, await createRootfs(birch));
     const run = 'podman run --pull never --network host --cap-drop all --cap-add NET_ADMIN';
     const volumes = '-v /var/lib/hedgerow:/var/lib/hedgerow -v /run/hedgerow:/run/hedgerow';
     const script = `podman load --input ${home}/image.tar

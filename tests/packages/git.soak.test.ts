@@ -12,7 +12,7 @@ import { createHome } from '../support/testNode.ts';
 import {
   commandTimeoutMs,
   copyRepository,
-  expectMainJob,
+  expectInstallAllocates,
   runAsUser,
   withCachedTools,
 } from './user.ts';
@@ -30,7 +30,7 @@ describe.skipIf(requires({ binaries: ['git', 'gcc'] }))('a global install from a
   }, commandTimeoutMs);
 
   it('runs an agent and allocates an address, and keeps a code cache', async () => {
-    await expectMainJob(home, join(prefix, 'bin'));
+    await expectInstallAllocates(home, join(prefix, 'bin'));
     const cache = join(prefix, 'lib/node_modules/hedgerow/dist/npm/lib/cache');
     expect(readdirSync(cache)).toContain('agent.v8');
   });

@@ -18,7 +18,8 @@ export async function unpackImage(archive: string, folder: string): Promise<stri
   await mustRun('tar', ['-xf', archive, '-C', folder]);
   const read = ({ digest, size }: Descriptor): Uint8Array => {
     const bytes = readFileSync(join(folder, 'blobs', digest.replace(':', '/')));
-    if (bytes.length !== size || sumOf(bytes) !== digest) throw new Error(`${digest} is not that`);
+    if (bytes.length !== size || digestOf(bytes) !== digest)
+      throw new Error(`${digest} is not that`);
     return bytes;
   };
   const json = (bytes: Uint8Array) => JSON.parse(Buffer.from(bytes).toString());
@@ -26,13 +27,13 @@ export async function unpackImage(archive: string, folder: string): Promise<stri
   const manifest = json(read(index.manifests[0]));
   const config = json(read(manifest.config));
   const layer: Descriptor = manifest.layers[0];
-  const [unpacked] = config.rootfs.diff_ids;
-  if (sumOf(gunzipSync(read(layer))) !== unpacked) throw new Error('the layer is another one');
+  const [diffId] = config.rootfs.diff_ids;
+  if (digestOf(gunzipSync(read(layer))) !== diffId) throw new Error('the layer is another one');
   const path = join(folder, 'blobs', layer.digest.replace(':', '/'));
   await mustRun('tar', ['-xzf', path, '-C', root]);
   return root;
 }
 
-function sumOf(bytes: Uint8Array): string {
+function digestOf(bytes: Uint8Array): string {
   return `sha256:${createHash('sha256').update(bytes).digest('hex')}`;
 }

@@ -15,9 +15,9 @@ import { isSoak } from '../support/sample.ts';
 import { createHome } from '../support/testNode.ts';
 import { unpackImage } from './image.ts';
 import { createMachine } from './machine.ts';
-import { layBare, layDebian } from './roots.ts';
+import { createBareRoot, createDebianRoot } from './roots.ts';
 import { install, upgradeAndRemove } from './story.ts';
-import { commandTimeoutMs, expectMainJob, installInProject } from './user.ts';
+import { commandTimeoutMs, expectInstallAllocates, installInProject } from './user.ts';
 
 const isWhole = process.env['WHOLE_DEBIAN'] === '1';
 const binaries = ['dpkg-deb', 'readelf', 'gcc', 'ip', ...(isWhole ? ['debootstrap'] : [])];
@@ -47,9 +47,11 @@ describe.skipIf(requires({ root: true, netns: true, binaries }))('packages', () 
     const lan = await createLan(cleanup);
     const made = { archive, debian };
     const [first, second] = [join(home, 'a'), join(home, 'b')];
-    const tools = await (isWhole ? layDebian(first, made) : layBare(first, target, made));
+    const tools = await (isWhole
+      ? createDebianRoot(first, made)
+      : createBareRoot(first, target, made));
     const a = createMachine(cleanup, await lan.addHost('a', '192.0.2.1'), first, tools);
-    const others = await layBare(second, target, made);
+    const others = await createBareRoot(second, target, made);
     const b = createMachine(cleanup, await lan.addHost('b', '192.0.2.2'), second, others);
     await install(a, b);
     await upgradeAndRemove(a);
@@ -60,7 +62,7 @@ describe.skipIf(requires({ root: true, netns: true, binaries }))('packages', () 
       timeout: commandTimeoutMs,
     }, async () => {
       const specs = ['--ignore-scripts', '--offline', tarball];
-      await expectMainJob(home, await installInProject(join(home, 'project'), specs));
+      await expectInstallAllocates(home, await installInProject(join(home, 'project'), specs));
       const load = [process.execPath, '-p', "typeof require('hedgerow').openIpam"];
       const loaded = await mustRun('env', ['-C', join(home, 'project'), ...load]);
       expect(loaded.stdout).toContain('function');

@@ -6,11 +6,11 @@ import { mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Cleanup } from '../support/cleanup.ts';
 import type { Host } from '../support/namespaces.ts';
-import { type Ran, run } from '../support/run.ts';
+import { type RunResult, run } from '../support/run.ts';
 import { until } from '../support/until.ts';
 
 /** What does the work of programs that the machine lacks, by their names: gets the whole line. */
-export type Substitutes = Readonly<Record<string, (line: string) => Promise<Ran>>>;
+export type Substitutes = Readonly<Record<string, (line: string) => Promise<RunResult>>>;
 
 /** A machine with its own root file system and network namespace. */
 export interface Machine {
@@ -18,7 +18,7 @@ export interface Machine {
   /** Prepended to a command: runs it there. */
   readonly enter: readonly string[];
   /** Runs a line as a shell there would; rejects when it fails. */
-  type(line: string): Promise<Ran>;
+  type(line: string): Promise<RunResult>;
   /** Starts what the unit says, as systemd would find it; resolves when the node is ready. */
   startUnit(unit: string): Promise<void>;
   /** The exit code of what the unit started. */
@@ -29,7 +29,7 @@ export interface Machine {
 const env = { PATH: '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin' };
 
 /** The mounts go with the namespace that `ip netns exec` makes for each command. */
-const ENTER =
+const ENTER_SCRIPT =
   'mount --rbind /proc "$0/proc" && mount --rbind /dev "$0/dev" && exec chroot "$0" "$@"';
 
 /** The machine with this root, on this host of a network. */
@@ -39,7 +39,7 @@ export function createMachine(
   root: string,
   substitutes: Substitutes,
 ): Machine {
-  const enter = [...host.enter, 'sh', '-c', ENTER, root];
+  const enter = [...host.enter, 'sh', '-c', ENTER_SCRIPT, root];
   let agent: ChildProcess | undefined;
   let ended: Promise<number | null> = Promise.resolve(null);
   cleanup.add(`agent in ${root}`, () => {
@@ -52,9 +52,9 @@ export function createMachine(
     async type(line) {
       const substitute = substitutes[line.split(' ')[0] ?? ''];
       const [command = '', ...args] = [...enter, '/bin/sh', '-c', line];
-      const ran = await (substitute?.(line) ?? run(command, args, { env, timeoutMs: 200_000 }));
-      if (ran.code === 0) return ran;
-      throw new Error(`${line}: exit code ${ran.code}\n${ran.stdout}${ran.stderr}`);
+      const result = await (substitute?.(line) ?? run(command, args, { env, timeoutMs: 200_000 }));
+      if (result.code === 0) return result;
+      throw new Error(`${line}: exit code ${result.code}\n${result.stdout}${result.stderr}`);
     },
     async startUnit(unit) {
       const text = readFileSync(join(root, unit), 'utf8');

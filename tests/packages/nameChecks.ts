@@ -7,10 +7,10 @@ import { shellIn } from '../support/subnets.ts';
 import type { BareHost } from './bareHost.ts';
 
 const pollOptions = { timeout: 90_000, interval: 500 };
-const serve = '--stop-signal KILL busybox httpd -f -h /etc';
+const serverArgs = '--stop-signal KILL busybox httpd -f -h /etc';
 
 /** Returns the options with which Compose starts the service `queue` of a project. */
-function queueOf(project: string): string {
+function queueServiceFlags(project: string): string {
   return `--name ${project}-queue-1 --hostname of-${project} --network-alias queue
     --label com.docker.compose.project=${project} --label com.docker.compose.service=queue`.replace(
     '\n',
@@ -32,10 +32,10 @@ function fetchFrom(name: string): string {
 /** One project runs in Docker and one in Podman. The short name never leads to the second, even while the first is stopped. */
 export async function checkProjects(host: BareHost): Promise<void> {
   const resolve = (name: string): string => `getent hosts ${name}.hedgerow.internal || echo none`;
-  await host.sh(`docker run -d --network hedgerow ${queueOf('shop')} ${serve}`);
+  await host.sh(`docker run -d --network hedgerow ${queueServiceFlags('shop')} ${serverArgs}`);
   await expectOutput(host, resolve('queue'), 'queue.hedgerow.internal');
   await host.sh(
-    `docker stop shop-queue-1; podman run -d --network hedgerow ${queueOf('blog')} ${serve}`,
+    `docker stop shop-queue-1; podman run -d --network hedgerow ${queueServiceFlags('blog')} ${serverArgs}`,
   );
   await expectOutput(
     host,
@@ -61,21 +61,21 @@ export async function checkSearchOrder(host: BareHost): Promise<void> {
     printf 'nameserver ${host.address}\\nsearch lan\\n' >/etc/resolv.conf
     systemd-run --unit lan-dns dnsmasq -k -C /dev/null -R -h -z -a ${host.address} -u root --local=/#/ --host-record=nas.lan,192.0.2.7
     podman network create inner
-    podman run -d --name own --hostname own --network inner --network-alias cache ${serve}
-    docker run -d --name cache --hostname shared --network hedgerow ${serve}`);
+    podman run -d --name own --hostname own --network inner --network-alias cache ${serverArgs}
+    docker run -d --name cache --hostname shared --network hedgerow ${serverArgs}`);
   await expectOutput(host, `podman run --rm --network hedgerow ${fetchFrom('cache')}`, 'shared');
   // Podman orders the search domains of the two networks anew at each start.
-  const both = 'podman run --rm --network inner --network hedgerow';
+  const runOnBothNetworks = 'podman run --rm --network inner --network hedgerow';
   // Compare addresses, because Docker's forwarding policy may drop the traffic of Podman's own network.
   const own = await host.sh('podman exec own hostname -i');
   const answers = await host.sh(
-    `for start in $(seq 8); do ${both} busybox ping -c 1 -W 1 cache | grep '^PING'; done`,
+    `for start in $(seq 8); do ${runOnBothNetworks} busybox ping -c 1 -W 1 cache | grep '^PING'; done`,
   );
   expect(answers.match(/[\d.]+(?=\))/g)).toEqual(Array(8).fill(own));
   await checkFallback(host);
   await host.sh('systemctl stop hedgerow-dns');
   for (const run of [
-    both,
+    runOnBothNetworks,
     'podman run --rm --network hedgerow',
     'docker run --rm --network hedgerow',
   ])
@@ -88,7 +88,7 @@ export async function checkSearchOrder(host: BareHost): Promise<void> {
 async function checkFallback(host: BareHost): Promise<void> {
   const run = 'podman run -d --network inner --network hedgerow';
   await host.sh(
-    `${run} --name guarded --dns-search dns.podman ${serve}; ${run} --name exposed ${serve}`,
+    `${run} --name guarded --dns-search dns.podman ${serverArgs}; ${run} --name exposed ${serverArgs}`,
   );
   await expectOutput(host, 'hedgerow status', 'in exposed, "cache" may lead to');
   await host.sh('podman stop -t 0 own');
@@ -102,7 +102,7 @@ async function checkFallback(host: BareHost): Promise<void> {
 /** `doctor` resolves running containers, also one with its default route on docker0, and names what keeps them from it. */
 export async function checkDoctor(host: BareHost): Promise<void> {
   const healthy = 'running containers resolve their own names';
-  await host.sh(`docker create --name both --dns ${host.address} ${serve}
+  await host.sh(`docker create --name both --dns ${host.address} ${serverArgs}
     docker network connect hedgerow both; docker start both`);
   expect(await host.sh('docker exec both ip route')).toContain('default via 172.17.');
   await expectOutput(
@@ -111,7 +111,7 @@ export async function checkDoctor(host: BareHost): Promise<void> {
     /^[0-9a-f]{12}$/m,
   );
   await expectOutput(host, 'hedgerow doctor', healthy);
-  await host.sh(`podman run -d --name lost --network hedgerow --dns fe80::1 ${serve}`);
+  await host.sh(`podman run -d --name lost --network hedgerow --dns fe80::1 ${serverArgs}`);
   await expectOutput(
     host,
     'hedgerow doctor',

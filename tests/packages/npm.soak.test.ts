@@ -10,7 +10,7 @@ import { createHome } from '../support/testNode.ts';
 import {
   commandTimeoutMs,
   copyRepository,
-  expectMainJob,
+  expectInstallAllocates,
   installInProject,
   runAsUser,
   withCachedTools,
@@ -30,7 +30,7 @@ describe.skipIf(requires({ binaries: ['git', 'gcc'] }))(
 
     it('installs from a git URL into a project with no cached tools, and builds the same plugin', async () => {
       const bin = await installInProject(join(home, 'project'), [`git+file://${repository}`]);
-      await expectMainJob(home, bin);
+      await expectInstallAllocates(home, bin);
       const plugin = readFileSync(join(bin, 'hedgerow-ipam'));
       expect(plugin.equals(readFileSync(join(dist, 'bin', 'hedgerow-ipam')))).toBe(true);
       expect(existsSync(join(bin, 'node'))).toBe(false);
@@ -58,7 +58,7 @@ describe.skipIf(requires({ binaries: ['git', 'gcc'] }))(
         runAsUser(home, ['sh', '-c', `${script} && ${script}`], variables),
       );
       expect(readFileSync(join(prefix, 'bin', 'hedgerow-ipam'), 'latin1')).toMatch(/^#!/);
-      await expectMainJob(home, join(prefix, 'bin'));
+      await expectInstallAllocates(home, join(prefix, 'bin'));
     });
 
     it('installs, tests and packs in a checkout, and installs all four tarballs', async () => {
@@ -74,7 +74,7 @@ describe.skipIf(requires({ binaries: ['git', 'gcc'] }))(
       const tarballs = readdirSync(home).filter((name) => name.endsWith('.tgz'));
       expect(tarballs).toHaveLength(4);
       const specs = tarballs.map((name) => join(home, name));
-      await expectMainJob(home, await installInProject(join(home, 'project'), specs));
+      await expectInstallAllocates(home, await installInProject(join(home, 'project'), specs));
     });
   },
 );

@@ -1,6 +1,6 @@
 // The machines and containers around a host that must stay out, and a record of what their packets reach.
 
-import { countEchoes, echoesIn } from '../support/echoes.ts';
+import { echoCountCommand, readEchoCount } from '../support/echoes.ts';
 import type { Host, Namespace } from '../support/namespaces.ts';
 import { type Subnets, shellIn } from '../support/subnets.ts';
 import type { BareHost } from './bareHost.ts';
@@ -13,7 +13,9 @@ export interface Outsiders {
 }
 
 /** Docker lets its containers out to every network of the host. */
-export const usualReach: readonly string[] = ['a foreign container > the private network'];
+export const expectedReachability: readonly string[] = [
+  'a foreign container > the private network',
+];
 
 /** Starts a CNI container, which is a target from then on. */
 export const startCniContainer = `ip netns add pod
@@ -33,11 +35,15 @@ interface Target {
   count(): Promise<number>;
 }
 
-/** Connects the outsiders and a private network to the host, whose network namespace is `on`. */
-export async function addOutsiders(subnets: Subnets, on: Host, host: BareHost): Promise<Outsiders> {
+/** Connects the outsiders and a private network to the host, whose network namespace is `lanHost`. */
+export async function addOutsiders(
+  subnets: Subnets,
+  lanHost: Host,
+  host: BareHost,
+): Promise<Outsiders> {
   async function attach(link: string, address: string, gateway: string): Promise<Namespace> {
     const other = await subnets.addContainer(link);
-    await shellIn(on, `ip link add ${link} up type veth peer name eth0 netns ${other.name}`);
+    await shellIn(lanHost, `ip link add ${link} up type veth peer name eth0 netns ${other.name}`);
     await shellIn(
       other,
       `ip link set eth0 up; ip address add ${address} dev eth0; ip route add default via ${gateway}`,
@@ -47,11 +53,11 @@ export async function addOutsiders(subnets: Subnets, on: Host, host: BareHost): 
   const storage = await attach('eth1', '192.168.77.2/24', '192.168.77.1');
   const foreign = await attach('vethforeign', '172.17.255.2/16', '172.17.0.1');
   await shellIn(
-    on,
+    lanHost,
     'ip address add 192.168.77.1/24 dev eth1; ip link set vethforeign master docker0',
   );
   for (const prefix of ['192.168.77.0/24', '10.244.0.0/16'])
-    await shellIn(subnets.router, `ip route add ${prefix} via ${on.address}`);
+    await shellIn(subnets.router, `ip route add ${prefix} via ${lanHost.address}`);
   const removed = await subnets.addHost('birch');
   const senders = {
     'a neighbour': subnets.router,
@@ -61,12 +67,12 @@ export async function addOutsiders(subnets: Subnets, on: Host, host: BareHost): 
 
   async function targets(): Promise<readonly Target[]> {
     const found = [
-      { name: 'the private network', address: '192.168.77.2', count: () => echoesIn(storage) },
+      { name: 'the private network', address: '192.168.77.2', count: () => readEchoCount(storage) },
     ];
     for (const [name, enter] of Object.entries(containers)) {
       const [address] =
         /10\.244[\d.]+/.exec((await host.try(`${enter} ip -4 address`)).stdout) ?? [];
-      const count = async () => Number(await host.sh(`${enter} busybox ${countEchoes()}`));
+      const count = async () => Number(await host.sh(`${enter} busybox ${echoCountCommand()}`));
       if (address !== undefined) found.push({ name, address, count });
     }
     return found;

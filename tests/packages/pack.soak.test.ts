@@ -17,7 +17,7 @@ import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, describe, expect, it, test } from 'vitest';
 import { buildMetadata } from '../../scripts/build/buildVersion.mjs';
 import { packLibraries } from '../../scripts/package/formats/npmPackages.ts';
-import { expectMainJob, runAsUser, tryAsUser } from './user.ts';
+import { expectInstallAllocates, runAsUser, tryAsUser } from './user.ts';
 
 const top = fileURLToPath(new URL('../../', import.meta.url));
 const tree = join(top, 'packages');
@@ -173,7 +173,10 @@ test('`npx hedgerow` runs the CLI', () => {
 
 test('the packed agent and plugin allocate an address on a supported Node', () => {
   const variables = { PATH: `${dirname(process.execPath)}:/usr/bin:/bin` };
-  return expectMainJob(folder, join(installed, '.bin'), { isPluginCopied: false, variables });
+  return expectInstallAllocates(folder, join(installed, '.bin'), {
+    isPluginCopied: false,
+    variables,
+  });
 });
 
 // The machine's own Node loads the modules: on CI that is Node 20, which has no `node:sqlite` at all.

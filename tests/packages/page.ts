@@ -29,7 +29,7 @@ function commandsAfter(page: Page, start: string): readonly string[] {
 }
 
 /** The blocks that the package tests type. */
-export const typed = {
+export const documentedCommands = {
   first: commandsAfter('how-to/install.md', 'On the first machine:'),
   others: commandsAfter('how-to/install.md', 'On every other machine'),
   look: commandsAfter('how-to/install.md', 'Then, on any of them:'),

@@ -7,39 +7,43 @@ import { installBaseSystem } from '../../scripts/package/contents/baseSystem.ts'
 import type { Target } from '../../scripts/package/targets.ts';
 import { findArchive } from '../../scripts/setup/apt.mjs';
 import { moveIntoCache } from '../../scripts/setup/moveIntoCache.mjs';
-import { mustRun, type Ran, run } from '../support/run.ts';
+import { mustRun, type RunResult, run } from '../support/run.ts';
 import type { Substitutes } from './machine.ts';
 
 /** Packages that were made for this machine. */
-export interface Made {
+export interface BuiltPackages {
   readonly archive: string;
   readonly debian: string;
 }
 
 /** A C library, a shell, and `rm`, which scripts of packages may count on: `apt` and `tar` of this machine work on the root from outside. */
-export async function layBare(root: string, target: Target, made: Made): Promise<Substitutes> {
+export async function createBareRoot(
+  root: string,
+  target: Target,
+  packages: BuiltPackages,
+): Promise<Substitutes> {
   mkdirSync(root);
   await installBaseSystem(root, target);
   cpSync('/bin/rm', join(root, 'usr/bin/rm'), { dereference: true });
   return {
-    apt: (line) => dpkg(root, line, made.debian),
-    tar: (line) => unpack(root, line, made.archive),
+    apt: (line) => dpkg(root, line, packages.debian),
+    tar: (line) => unpack(root, line, packages.archive),
   };
 }
 
 /** Runs dpkg as apt would. It ignores dependencies, because the root has no record of installed packages. */
-function dpkg(root: string, line: string, archive: string): Promise<Ran> {
+function dpkg(root: string, line: string, archive: string): Promise<RunResult> {
   const database = join(root, 'var/lib/dpkg');
   for (const folder of ['info', 'updates', 'triggers'])
     mkdirSync(join(database, folder), { recursive: true });
   writeFileSync(join(database, 'status'), '', { flag: 'a' });
   const [, verb = ''] = line.split(' ');
-  const what = verb === 'install' ? archive : 'hedgerow';
-  return run('dpkg', [`--root=${root}`, '--log=/dev/null', '--force-depends', `--${verb}`, what]);
+  const target = verb === 'install' ? archive : 'hedgerow';
+  return run('dpkg', [`--root=${root}`, '--log=/dev/null', '--force-depends', `--${verb}`, target]);
 }
 
 /** The folder that is named is one of the machine's. */
-function unpack(root: string, line: string, archive: string): Promise<Ran> {
+function unpack(root: string, line: string, archive: string): Promise<RunResult> {
   const [, flags = '', , ...rest] = line.split(' ');
   const args = rest.map((word) => (word.startsWith('/') ? join(root, word) : word));
   mkdirSync(join(root, 'usr/local'), { recursive: true });
@@ -50,9 +54,9 @@ const suite = 'bookworm';
 const cachedRoot = fileURLToPath(new URL(`../../.cache/debian-${suite}`, import.meta.url));
 
 /** A whole Debian 12, as small as it comes, with the package where `apt install ./hedgerow_*.deb` finds it. */
-export async function layDebian(
+export async function createDebianRoot(
   root: string,
-  { debian }: Pick<Made, 'debian'>,
+  { debian }: Pick<BuiltPackages, 'debian'>,
 ): Promise<Substitutes> {
   await mustRun('cp', ['-a', await bootstrappedDebian(), root]);
   cpSync(debian, join(root, basename(debian)));
@@ -73,14 +77,14 @@ function plainMirror(): string {
 /** Resolves to a minimal Debian 12 in the cache, which callers must copy before they change it. */
 export async function bootstrappedDebian(): Promise<string> {
   if (existsSync(cachedRoot)) return cachedRoot;
-  const aside = `${cachedRoot}.${process.pid}`;
+  const tempDir = `${cachedRoot}.${process.pid}`;
   try {
-    const args = ['--variant=minbase', suite, aside, plainMirror()];
+    const args = ['--variant=minbase', suite, tempDir, plainMirror()];
     // What it mounts in there goes with the namespace, also when it fails.
     await mustRun('unshare', ['--mount', 'debootstrap', ...args], { timeoutMs: 1_800_000 });
-    moveIntoCache(aside, cachedRoot);
+    moveIntoCache(tempDir, cachedRoot);
     return cachedRoot;
   } finally {
-    rmSync(aside, { recursive: true, force: true });
+    rmSync(tempDir, { recursive: true, force: true });
   }
 }

@@ -2,20 +2,20 @@
 
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { createCleanup } from '../support/cleanup.ts';
-import { countEchoes } from '../support/echoes.ts';
+import { echoCountCommand } from '../support/echoes.ts';
 import { requires } from '../support/requires.ts';
 import { mustRun } from '../support/run.ts';
 import { isSoak } from '../support/sample.ts';
 import { createHome, createNode } from '../support/testNode.ts';
 import { until } from '../support/until.ts';
 import { builtPackage, releasePackage } from './builtPackage.ts';
-import { startCniContainer, usualReach } from './outsiders.ts';
+import { expectedReachability, startCniContainer } from './outsiders.ts';
 import {
   createUsedHost,
+  expectedObservations,
   nativeRule,
   runtimeRules,
   type UsedHost,
-  undisturbed,
 } from './usedHost.ts';
 
 const release = isSoak() ? '0e8b7175' : 'eb43d63f';
@@ -75,12 +75,12 @@ describe.skipIf(requires(needs))("a host's existing setup is undisturbed", { tim
     const debian = await builtPackage();
     oldPackage = await releasePackage(release);
     host = await createUsedHost(cleanup, debian);
-    expect(await host.record()).toEqual(undisturbed);
-    expect(await host.reach()).toEqual(usualReach);
+    expect(await host.record()).toEqual(expectedObservations);
+    expect(await host.reach()).toEqual(expectedReachability);
   }, 1_800_000);
   afterEach(async () => {
-    if (hasFirewall) expect(await host.record()).toEqual(undisturbed);
-    expect(await host.reach()).toEqual(usualReach);
+    if (hasFirewall) expect(await host.record()).toEqual(expectedObservations);
+    expect(await host.reach()).toEqual(expectedReachability);
   }, timeout);
   afterAll(() => cleanup.run(), timeout);
 
@@ -110,7 +110,7 @@ describe.skipIf(requires(needs))("a host's existing setup is undisturbed", { tim
       const received =
         await host.sh(`docker run -d --name db --network closed busybox sleep 999 >/dev/null
         docker run --rm --network ${closedTo} busybox sh -c "ping -c1 -W1 $(docker exec db hostname -i) || :" >/dev/null
-        docker exec db ${countEchoes()}`);
+        docker exec db ${echoCountCommand()}`);
       await host.sh('docker rm -f db; docker network rm closed');
       expect(received, option).toBe('0');
     }
@@ -142,7 +142,7 @@ describe.skipIf(requires(needs))("a host's existing setup is undisturbed", { tim
         systemctl reset-failed; systemctl restart systemd-resolved; systemctl start hedgerow-resolved`);
     await reconfigure('/^FallbackDNS=/d; s/^DNS=/FallbackDNS=/');
     await untilResolved();
-    expect.soft(await host.record()).toEqual(undisturbed);
+    expect.soft(await host.record()).toEqual(expectedObservations);
     await reconfigure('s/^FallbackDNS=/FallbackDNS=\\nDNS=/');
   });
 
@@ -201,11 +201,11 @@ describe.skipIf(requires(needs))("a host's existing setup is undisturbed", { tim
     await birch.join(JSON.parse(await host.sh('hedgerow token create --json')).token);
     const agent = birch.start('--routes', 'vxlan');
     const asMember = ['a removed host > a Docker container', 'a removed host > a CNI container'];
-    await expect.poll(host.reach, patience).toEqual([...usualReach, ...asMember]);
+    await expect.poll(host.reach, patience).toEqual([...expectedReachability, ...asMember]);
     // Its tunnel and routes stay.
     await agent.kill();
     await host.sh('hedgerow member revoke birch --yes');
-    await expect.poll(host.reach, patience).toEqual(usualReach);
+    await expect.poll(host.reach, patience).toEqual(expectedReachability);
   });
 
   it('without Docker or a firewall, where the agent turns on forwarding', async () => {

@@ -11,13 +11,13 @@ import { addOutsiders, type Outsiders } from './outsiders.ts';
 
 /** The host, with an office that uses it and a client that it has banned. */
 export interface UsedHost extends BareHost, Outsiders {
-  /** Repeats every observation of `undisturbed`. */
+  /** Repeats every observation of `expectedObservations`. */
   record(): Promise<Record<string, string>>;
 }
 
-type Place = 'host' | 'office' | 'banned';
+type Observer = 'host' | 'office' | 'banned';
 
-const [own, office, banned] = ['198.18.1.2', '198.18.2.2', '198.18.3.2'];
+const [hostAddress, office, banned] = ['198.18.1.2', '198.18.2.2', '198.18.3.2'];
 const secondNameServer = '198.18.2.3';
 
 function connect(target: string, prefix = ''): string {
@@ -32,17 +32,17 @@ const reloadRuleset = `nft list ruleset | sed 's/[[:space:]]comment "[^"]*" / /'
   unshare --net sh -c 'nft -f /etc/nftables.conf 2>&1; nft list table inet own' | grep -om1 'Error.*\\|dport 8082 reject'`;
 
 /** For each observation: where it is made, its script, and what that prints on the undisturbed host. */
-const observations: Record<string, readonly [Place, string, string]> = {
-  'a port opened at runtime': ['office', connect(`${own}:8080`), 'open'],
-  'a port that firewalld closes': ['office', connect(`${own}:8081`), 'closed'],
+const observations: Record<string, readonly [Observer, string, string]> = {
+  'a port opened at runtime': ['office', connect(`${hostAddress}:8080`), 'open'],
+  'a port that firewalld closes': ['office', connect(`${hostAddress}:8081`), 'closed'],
   'that port in the runtime zone of the VPN': ['office', connect('10.8.0.1:8081'), 'open'],
   'a port that the saved ruleset closes': ['office', connect('10.8.0.1:8082'), 'closed'],
-  'a ban by a direct rule': ['banned', connect(`${own}:8080`), 'closed'],
-  'a ban by a rich rule': ['banned', connect(`${own}:8083`), 'closed'],
-  'that port for others': ['office', connect(`${own}:8083`), 'open'],
-  'a published port on docker0': ['office', connect(`${own}:8090`), 'open'],
-  'a published port on another bridge': ['office', connect(`${own}:8091`), 'open'],
-  'a port published on loopback': ['office', connect(`${own}:8092`), 'closed'],
+  'a ban by a direct rule': ['banned', connect(`${hostAddress}:8080`), 'closed'],
+  'a ban by a rich rule': ['banned', connect(`${hostAddress}:8083`), 'closed'],
+  'that port for others': ['office', connect(`${hostAddress}:8083`), 'open'],
+  'a published port on docker0': ['office', connect(`${hostAddress}:8090`), 'open'],
+  'a published port on another bridge': ['office', connect(`${hostAddress}:8091`), 'open'],
+  'a port published on loopback': ['office', connect(`${hostAddress}:8092`), 'closed'],
   'the office, from a container by name': [
     'host',
     connect('wiki.test', 'docker exec shop'),
@@ -69,7 +69,7 @@ const observations: Record<string, readonly [Place, string, string]> = {
 };
 
 /** The record of a host on which everything works as its administrator set it up. */
-export const undisturbed: Record<string, string> = Object.fromEntries(
+export const expectedObservations: Record<string, string> = Object.fromEntries(
   Object.entries(observations).map(([name, [, , output]]) => [name, output]),
 );
 
@@ -100,14 +100,14 @@ const startResolved = `printf '%s\\n' [Resolve] 'DNS=${office} ${secondNameServe
   ln -sf /run/systemd/resolve/stub-resolv.conf /etc/resolv.conf
   systemctl enable --now systemd-resolved`;
 
-const serve = '--restart unless-stopped --stop-signal KILL busybox httpd -f -h /etc';
+const serverArgs = '--restart unless-stopped --stop-signal KILL busybox httpd -f -h /etc';
 
 const startServices = `for port in 8080 8081 8082 8083; do busybox httpd -p $port -h /etc; done
   nft 'table inet own { chain input { type filter hook input priority 0; tcp dport 8082 reject with tcp reset; }; }'
   docker network create shop
-  docker run -d --name blog -p 8090:80 -p 127.0.0.1:8092:80 ${serve}
-  docker run -d --name shop --network shop -p 8091:80 ${serve}
-  docker run -d --name stopped ${serve}
+  docker run -d --name blog -p 8090:80 -p 127.0.0.1:8092:80 ${serverArgs}
+  docker run -d --name shop --network shop -p 8091:80 ${serverArgs}
+  docker run -d --name stopped ${serverArgs}
   docker stop stopped`;
 
 /** End 0 of the VPN is the host, and end 1 the office. */
@@ -128,19 +128,23 @@ function shellAt(host: BareHost, { path }: Namespace): BareHost['sh'] {
 /** Boots the host, with this package in /root but not installed. */
 export async function createUsedHost(cleanup: Cleanup, debian: string): Promise<UsedHost> {
   const subnets = await createSubnets(cleanup);
-  const on = await subnets.addHost('alder');
+  const lanHost = await subnets.addHost('alder');
   const others = [await subnets.addHost('office'), await subnets.addHost('banned')] as const;
   const host = await createBareHost(cleanup, {
     name: 'alder',
-    on,
+    on: lanHost,
     home: createHome(cleanup),
     debian,
     extraPackages: networkPackages,
     runtimes: ['containerd', 'docker'],
   });
-  const at = { host: host.sh, office: shellAt(host, others[0]), banned: shellAt(host, others[1]) };
+  const shells = {
+    host: host.sh,
+    office: shellAt(host, others[0]),
+    banned: shellAt(host, others[1]),
+  };
   await host.sh('umask 077; wg genkey >wg0.key; wg genkey >wg1.key');
-  await at.office(`${startOffice}; ${startVpn(1, own)}`);
+  await shells.office(`${startOffice}; ${startVpn(1, hostAddress)}`);
   await host.sh(
     `${firewalls.firewalld.start(['51820/udp', '4710/tcp', '4710/udp'])}; ${startResolved}`,
   );
@@ -149,12 +153,12 @@ export async function createUsedHost(cleanup: Cleanup, debian: string): Promise<
   await host.sh(`${startVpn(0, office)}; ${runtimeRules}; ${startServices}; ${nativeRule}`);
   return {
     ...host,
-    ...(await addOutsiders(subnets, on, host)),
+    ...(await addOutsiders(subnets, lanHost, host)),
     async record() {
-      const seen: Record<string, string> = {};
+      const results: Record<string, string> = {};
       for (const [name, [place, script]] of Object.entries(observations))
-        seen[name] = await at[place](script).catch(String);
-      return seen;
+        results[name] = await shells[place](script).catch(String);
+      return results;
     },
   };
 }

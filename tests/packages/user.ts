@@ -7,7 +7,7 @@ import { cache, root } from '../../scripts/setup/paths.mjs';
 import { startAgent } from '../support/agentProcess.ts';
 import { addressOf, callCni } from '../support/cni.ts';
 import { freePort } from '../support/freePort.ts';
-import { mustRun, type Ran, run } from '../support/run.ts';
+import { mustRun, type RunResult, run } from '../support/run.ts';
 
 /** Builds copy and compress hundreds of megabytes: a busy machine may take many minutes. */
 export const commandTimeoutMs = 1_800_000;
@@ -26,10 +26,10 @@ function asUser(folder: string, variables: Record<string, string> = {}): string[
   const inherited = Object.keys(process.env).filter((name) =>
     /^(npm_(?!config_(registry|cafile))|VITEST|NODE_ENV|HEDGE_TOOL_CACHE)/.test(name),
   );
-  const set = Object.entries({ PATH: userPath, ...quietNpm, ...variables }).map((pair) =>
+  const assignments = Object.entries({ PATH: userPath, ...quietNpm, ...variables }).map((pair) =>
     pair.join('='),
   );
-  return ['env', '-C', folder, ...inherited.flatMap((name) => ['-u', name]), ...set];
+  return ['env', '-C', folder, ...inherited.flatMap((name) => ['-u', name]), ...assignments];
 }
 
 /** Runs a command as the user, whatever its exit code. */
@@ -37,7 +37,7 @@ export function tryAsUser(
   folder: string,
   words: readonly string[],
   variables: Record<string, string> = {},
-): Promise<Ran> {
+): Promise<RunResult> {
   const [command = '', ...args] = [...asUser(folder, variables), ...words];
   return run(command, args, { timeoutMs: commandTimeoutMs });
 }
@@ -102,7 +102,7 @@ export async function installInProject(
  * Creates a cluster with the programs in `bin`, starts its agent and allocates two addresses: one with `hedgerow-ipam`, and,
  * unless `isPluginCopied` is false, one with the copy that `hedgerow install` makes for a runtime.
  */
-export async function expectMainJob(
+export async function expectInstallAllocates(
   home: string,
   bin: string,
   { isPluginCopied = true, variables = {} } = {},
@@ -112,8 +112,8 @@ export async function expectMainJob(
   const program = join(bin, 'hedgerow');
   const hedgerow = (...args: string[]) => runAsUser(folder, [program, ...args], variables);
   const listen = ['--listen', `/ip4/127.0.0.1/tcp/${await freePort()}`];
-  const places = ['--state', stateDir, '--run', runDir];
-  await hedgerow('init', '--pool', 'default=10.50.0.0/24', ...places, ...listen);
+  const directoryFlags = ['--state', stateDir, '--run', runDir];
+  await hedgerow('init', '--pool', 'default=10.50.0.0/24', ...directoryFlags, ...listen);
   if (isPluginCopied) await hedgerow('install', '--bin-dir', folder);
   const prefix = asUser(folder, variables);
   const place = { name: 'alder', stateDir, runDir, logFile: join(folder, 'log'), prefix };

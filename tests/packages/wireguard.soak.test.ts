@@ -11,7 +11,7 @@ import { createCleanup } from '../support/cleanup.ts';
 import { addressOf, callCni } from '../support/cni.ts';
 import { freePort } from '../support/freePort.ts';
 import { requires } from '../support/requires.ts';
-import { createHome, hedgerowIpam, networkOf } from '../support/testNode.ts';
+import { createHome, hedgerowIpam, networkConfig } from '../support/testNode.ts';
 import { until } from '../support/until.ts';
 import { commandTimeoutMs, installInProject } from './user.ts';
 
@@ -60,7 +60,7 @@ async function createGateway(project: string, name: string) {
 
   /** Starts and ends containers from before the agent is up until the power fails. */
   async function runContainers(): Promise<void> {
-    const config = networkOf(`${home}/run`, { pool: 'vpn', waitMs: 500 });
+    const config = networkConfig(`${home}/run`, { pool: 'vpn', waitMs: 500 });
     const call = { plugin: hedgerowIpam, config, prefix: ['unshare', ...unshare] };
     const running: { containerId: string; address: string }[] = [];
     while (child !== undefined) {

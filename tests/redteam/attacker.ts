@@ -4,17 +4,17 @@
 
 import { attacks } from './attacks/all.ts';
 
-const [names = '', seconds = '1', order = '{}'] = process.argv.slice(2);
-const struck: Record<string, number> = {};
+const [names = '', seconds = '1', configJson = '{}'] = process.argv.slice(2);
+const attemptCounts: Record<string, number> = {};
 for (const name of names.split(',')) {
   const attack = attacks[name];
   if (attack === undefined) throw new Error(`there are ${Object.keys(attacks).join(', ')}`);
-  const strikes = await attack(JSON.parse(order));
+  const runAttack = await attack(JSON.parse(configJson));
   let count = 0;
   // On a busy machine the time may end before the first attempt. It is then doubled.
   for (let round = 0; count === 0 && round < 7; round += 1)
-    count = await strikes(AbortSignal.timeout(Number(seconds) * 1000 * 2 ** round));
-  struck[name] = count;
+    count = await runAttack(AbortSignal.timeout(Number(seconds) * 1000 * 2 ** round));
+  attemptCounts[name] = count;
 }
-process.stdout.write(JSON.stringify(struck));
+process.stdout.write(JSON.stringify(attemptCounts));
 process.exit(0);

@@ -3,34 +3,38 @@
 import type { Cleanup } from '../support/cleanup.ts';
 import { createNode } from '../support/testNode.ts';
 import { until } from '../support/until.ts';
-import { createThief } from './attacks/thief.ts';
-import { type Stand, useOf } from './stand.ts';
+import { createRogueNode } from './attacks/thief.ts';
+import { maxUsage, type TargetCluster } from './stand.ts';
 import { startAttack } from './startAttack.ts';
 
 /** Opens 500 connections a second to the first agent, and says nothing on them, while `work` is done. */
-async function flooded<T>(cleanup: Cleanup, stand: Stand, work: () => Promise<T>): Promise<T> {
-  const targets = stand.order.targets.slice(0, 1);
-  const flood = startAttack(cleanup, ['halfOpen'], 3600, { ...stand.order, targets });
-  await until('the flood has begun', () => useOf(stand).files > stand.idle.files + 20);
-  const done = await work();
+async function duringFlood<T>(
+  cleanup: Cleanup,
+  cluster: TargetCluster,
+  work: () => Promise<T>,
+): Promise<T> {
+  const targets = cluster.order.targets.slice(0, 1);
+  const flood = startAttack(cleanup, ['halfOpen'], 3600, { ...cluster.order, targets });
+  await until('the flood has begun', () => maxUsage(cluster).files > cluster.idle.files + 20);
+  const result = await work();
   flood.stop();
   await flood.struck;
-  return done;
+  return result;
 }
 
 /** Counts the attempts that the joining nodes need in total, until each is connected. */
 export function countAttempts(
   cleanup: Cleanup,
-  stand: Stand,
+  cluster: TargetCluster,
   joinerCount: number,
 ): Promise<number> {
-  return flooded(cleanup, stand, async () => {
+  return duringFlood(cleanup, cluster, async () => {
     let attempts = 0;
     for (let n = 0; n < joinerCount; n += 1) {
-      const joiner = await createThief(stand.order);
+      const joiner = await createRogueNode(cluster.order);
       await until('a newcomer is connected', async () => {
         attempts += 1;
-        return (await joiner.connect(stand.order.targets[0] ?? '')) !== undefined;
+        return (await joiner.connect(cluster.order.targets[0] ?? '')) !== undefined;
       });
       await joiner.node.stop();
     }
@@ -39,16 +43,16 @@ export function countAttempts(
 }
 
 /** How many of ten join at the first attempt, by `hedgerow join`. */
-export function countJoins(cleanup: Cleanup, stand: Stand): Promise<number> {
-  return flooded(cleanup, stand, async () => {
+export function countJoins(cleanup: Cleanup, cluster: TargetCluster): Promise<number> {
+  return duringFlood(cleanup, cluster, async () => {
     let joined = 0;
     for (let n = 0; n < 10; n += 1) {
-      const joiner = await createNode(cleanup, stand.home, `newcomer-${n}`);
-      const isIn = await joiner.join(stand.order.token).then(
+      const joiner = await createNode(cleanup, cluster.home, `newcomer-${n}`);
+      const hasJoined = await joiner.join(cluster.order.token).then(
         () => true,
         () => false,
       );
-      if (isIn) joined += 1;
+      if (hasJoined) joined += 1;
     }
     return joined;
   });

@@ -4,9 +4,9 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { Cleanup } from '../support/cleanup.ts';
 import { usageOf } from '../support/processUsage.ts';
 import { until } from '../support/until.ts';
-import type { Order } from './attacks/attack.ts';
-import { addsOn, type Stand } from './stand.ts';
-import { startNeighbour, startTurns } from './startAttack.ts';
+import type { AttackConfig } from './attacks/attack.ts';
+import { type TargetCluster, timeAdds } from './stand.ts';
+import { startBusyLoop, startTurnAttacker } from './startAttack.ts';
 
 const turnMs = 1000;
 
@@ -14,24 +14,27 @@ const turnMs = 1000;
 export type Latency = readonly [baseline: number, attacked: number];
 
 /** Measures `count` pairs of turns, and resolves to the pair with the median ratio. */
-export async function latencyUnder(
+export async function measureAddLatency(
   cleanup: Cleanup,
-  stand: Stand,
+  cluster: TargetCluster,
   name: string,
-  order: Order,
+  config: AttackConfig,
   count: number,
 ): Promise<Latency> {
-  const attacker = await startTurns(cleanup, name, order);
+  const attacker = await startTurnAttacker(cleanup, name, config);
   const pairs: Latency[] = [];
   let attempts = 0;
   while (pairs.length < count) {
-    await untilIdle(stand);
-    const endNeighbour = startNeighbour(cleanup);
-    const baseline = await medianAdd(stand);
-    endNeighbour();
-    const [attacked, struck] = await Promise.all([medianAdd(stand), attacker.strike(turnMs)]);
+    await untilIdle(cluster);
+    const stopBusyLoop = startBusyLoop(cleanup);
+    const baseline = await medianAdd(cluster);
+    stopBusyLoop();
+    const [attacked, turnAttempts] = await Promise.all([
+      medianAdd(cluster),
+      attacker.strike(turnMs),
+    ]);
     pairs.push([baseline, attacked]);
-    attempts += struck;
+    attempts += turnAttempts;
   }
   attacker.stop();
   if (attempts === 0) throw new Error(`${name} made no attempt, so its latency means nothing`);
@@ -39,7 +42,7 @@ export async function latencyUnder(
 }
 
 /** Waits until the agents have worked off the last turn, which would otherwise raise the baseline. */
-function untilIdle({ agents }: Stand): Promise<boolean> {
+function untilIdle({ agents }: TargetCluster): Promise<boolean> {
   const cpuMs = (): number => agents.reduce((sum, { pid }) => sum + usageOf(pid).cpuMs, 0);
   return until('the agents are idle', async () => {
     const beforeMs = cpuMs();
@@ -48,10 +51,10 @@ function untilIdle({ agents }: Stand): Promise<boolean> {
   });
 }
 
-async function medianAdd(stand: Stand): Promise<number> {
+async function medianAdd(cluster: TargetCluster): Promise<number> {
   const endMs = performance.now() + turnMs;
   const adds: number[] = [];
-  do adds.push(...(await addsOn(stand, stand.nodes.length)));
+  do adds.push(...(await timeAdds(cluster, cluster.nodes.length)));
   while (performance.now() < endMs);
   return medianBy(adds, (ms) => ms);
 }

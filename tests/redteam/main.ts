@@ -6,19 +6,19 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { must } from '@hedgerow/core';
 import { createCleanup } from '../support/cleanup.ts';
-import { fromOutside, withKey } from './attacks/all.ts';
-import type { Order } from './attacks/attack.ts';
-import { comeIn } from './attacks/identity.ts';
+import { attacksWithKey, keylessAttacks } from './attacks/all.ts';
+import type { AttackConfig } from './attacks/attack.ts';
+import { joinWithToken } from './attacks/identity.ts';
 import { countJoins } from './joins.ts';
-import { latencyUnder } from './latency.ts';
+import { measureAddLatency } from './latency.ts';
 import { problemsOf, type Row, tableOf, withTable } from './page.ts';
-import { calmOf, createStand } from './stand.ts';
+import { createTargetCluster, secondsToRecover } from './stand.ts';
 import { tryAttack } from './trial.ts';
 
 const trials = [
-  ...Object.keys(fromOutside).map((name) => ['stranger', name] as const),
-  ...Object.keys(withKey).map((name) => ['thief', name] as const),
-  ...Object.keys(withKey).map((name) => ['member', name] as const),
+  ...Object.keys(keylessAttacks).map((name) => ['stranger', name] as const),
+  ...Object.keys(attacksWithKey).map((name) => ['thief', name] as const),
+  ...Object.keys(attacksWithKey).map((name) => ['member', name] as const),
 ];
 const isCheck = process.argv.includes('--check');
 const args = process.argv.slice(2).filter((word) => word !== '--check');
@@ -36,32 +36,42 @@ const seconds = Number(secondsArg);
 const page = new URL('README.md', import.meta.url);
 const rows: Row[] = [];
 /** The next attack starts while the agents of the last one recover, which costs them no CPU time. */
-const calming: Promise<void>[] = [];
+const recoveries: Promise<void>[] = [];
 for (const [who, name] of chosen.length > 0 ? chosen : trials) {
   const cleanup = createCleanup();
   try {
-    const stand = await createStand(cleanup);
+    const cluster = await createTargetCluster(cleanup);
     // Each attacker is a new member, because the previous one may be banned.
-    const admit = async (): Promise<Pick<Order, 'identity'>> =>
-      who === 'member' ? { identity: must(await comeIn(stand.order.token)) } : {};
-    const outcome = await tryAttack(cleanup, stand, { names: [name], seconds, ...(await admit()) });
+    const admit = async (): Promise<Pick<AttackConfig, 'identity'>> =>
+      who === 'member' ? { identity: must(await joinWithToken(cluster.order.token)) } : {};
+    const outcome = await tryAttack(cleanup, cluster, {
+      names: [name],
+      seconds,
+      ...(await admit()),
+    });
     const addMs = isCheck
       ? undefined
-      : await latencyUnder(cleanup, stand, name, { ...stand.order, ...(await admit()) }, seconds);
+      : await measureAddLatency(
+          cleanup,
+          cluster,
+          name,
+          { ...cluster.order, ...(await admit()) },
+          seconds,
+        );
     const at = rows.length;
     const row = {
       ...outcome,
       ...(addMs && { addMs }),
       who,
       seconds,
-      idleMb: stand.idle.residentMb,
+      idleMb: cluster.idle.residentMb,
     };
     rows.push({ ...row, calmS: 0 });
-    const calmed = calmOf(stand).then((calmS) => {
+    const recovery = secondsToRecover(cluster).then((calmS) => {
       rows[at] = { ...row, calmS };
       return cleanup.run();
     });
-    calming.push(calmed);
+    recoveries.push(recovery);
     const ratio = addMs ? `, ADD latency × ${(addMs[1] / addMs[0]).toFixed(2)}` : '';
     process.stdout.write(`${who}, ${name}: done${ratio}\n`);
   } catch (error) {
@@ -69,12 +79,12 @@ for (const [who, name] of chosen.length > 0 ? chosen : trials) {
     throw error;
   }
 }
-await Promise.all(calming);
+await Promise.all(recoveries);
 if (chosen.length > 0) process.stdout.write(`${tableOf(rows)}\n`);
 else if (!isCheck) writeFileSync(page, withTable(readFileSync(page, 'utf8'), rows));
 const cleanup = createCleanup();
-const joined = await createStand(cleanup)
-  .then((stand) => countJoins(cleanup, stand))
+const joined = await createTargetCluster(cleanup)
+  .then((cluster) => countJoins(cleanup, cluster))
   .finally(() => cleanup.run());
 const problems = rows.flatMap(problemsOf);
 if (joined < 10) problems.push(`halfOpen: ${joined} of 10 nodes joined`);

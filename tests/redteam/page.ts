@@ -7,7 +7,7 @@ import type { Outcome } from './trial.ts';
 const bounds = { memory: 2, calmS: 300, addLatency: 1.5, logBytes: 64 * 1024 };
 
 /** What attackers may change: a member publishes entries, as all do. */
-const mayChange: Readonly<Record<string, Outcome['changed']>> = { member: 'entries' };
+const allowedChanges: Readonly<Record<string, Outcome['changed']>> = { member: 'entries' };
 
 /** What stands above the table. */
 const intro = `Each attack ran alone against three agents, on one machine shared with the attacker. For the ADD latency, a second of baseline and a second of attack
@@ -38,13 +38,13 @@ export function withTable(page: string, rows: readonly Row[]): string {
 /** The rows as a Markdown table. */
 export function tableOf(rows: readonly Row[]): string {
   const lines = rows.map((row) => {
-    const [attack = '', struck = 0] = Object.entries(row.struck)[0] ?? [];
-    const [before = '?', meanwhile = '?'] = (row.addMs ?? []).map((ms) => ms.toFixed(0));
+    const [attack = '', attempts = 0] = Object.entries(row.struck)[0] ?? [];
+    const [before = '?', underAttack = '?'] = (row.addMs ?? []).map((ms) => ms.toFixed(0));
     const cells = [
       row.who,
       attack,
-      Math.round(struck / row.seconds),
-      `${before} → ${meanwhile} ms`,
+      Math.round(attempts / row.seconds),
+      `${before} → ${underAttack} ms`,
       `${row.idleMb.toFixed(0)} → ${row.mostMb.toFixed(0)} MB`,
       `${row.calmS.toFixed(0)} s`,
       `${(row.cpuMs / 10).toFixed(0)} %`,
@@ -60,13 +60,15 @@ export function tableOf(rows: readonly Row[]): string {
 
 /** Which bounds a row breaks, in words; empty when all is well. */
 export function problemsOf(row: Row): readonly string[] {
-  const [before, meanwhile] = row.addMs ?? [0, 0];
+  const [before, underAttack] = row.addMs ?? [0, 0];
   const found = [
-    mayChange[row.who] !== row.changed && row.changed !== 'nothing' && `${row.changed} changed`,
+    allowedChanges[row.who] !== row.changed &&
+      row.changed !== 'nothing' &&
+      `${row.changed} changed`,
     row.mostMb > bounds.memory * row.idleMb && `${row.mostMb.toFixed(0)} MB of memory`,
     row.calmS >= bounds.calmS && `memory was not as before after ${row.calmS.toFixed(0)} s`,
-    meanwhile > bounds.addLatency * before &&
-      `an ADD takes ${(meanwhile / before).toFixed(1)} times as long`,
+    underAttack > bounds.addLatency * before &&
+      `an ADD takes ${(underAttack / before).toFixed(1)} times as long`,
     row.logBytes > bounds.logBytes && `${row.logBytes} bytes in the log`,
   ];
   return found

@@ -11,26 +11,26 @@ import { createCleanup } from '../support/cleanup.ts';
 import { addressOf, callCni } from '../support/cni.ts';
 import { requires } from '../support/requires.ts';
 import { isSoak, sample } from '../support/sample.ts';
-import { hedgerowIpam, networkOf, type TestNode } from '../support/testNode.ts';
+import { hedgerowIpam, networkConfig, type TestNode } from '../support/testNode.ts';
 import { until } from '../support/until.ts';
 import { attacks } from './attacks/all.ts';
-import { comeIn, type Identity } from './attacks/identity.ts';
+import { type Identity, joinWithToken } from './attacks/identity.ts';
 import * as lies from './attacks/lies.ts';
 import { replays } from './attacks/updates.ts';
 import { heirs } from './attacks/usurpers.ts';
 import { countAttempts } from './joins.ts';
-import { spentTokens } from './spentTokens.ts';
-import { createStand, type Stand, settled, stateOf } from './stand.ts';
+import { invalidTokens } from './spentTokens.ts';
+import { createTargetCluster, storedStates, type TargetCluster, untilWritesStop } from './stand.ts';
 import { tryAttack } from './trial.ts';
 
 /** The pause is shorter than an attack, so that ADDs meet each one. */
 const briefly = { seconds: 0.3, pauseMs: 250 };
 
 const cleanup = createCleanup();
-let stand: Stand;
+let stand: TargetCluster;
 let node: TestNode;
 beforeAll(async () => {
-  stand = await createStand(cleanup);
+  stand = await createTargetCluster(cleanup);
   node = stand.nodes[0] as TestNode;
 });
 afterAll(() => cleanup.run());
@@ -56,17 +56,17 @@ it("a non-member changes no agent's stored state, with or without the pre-shared
 }, 1_200_000);
 
 it('no node joins with a token that is expired, used up, revoked, or for another member', async () => {
-  const codes = Object.keys(spentTokens);
-  const given = await Promise.all(Object.values(spentTokens).map((make) => make(node)));
-  await settled(stand);
-  const before = stateOf(stand);
-  const answers = await Promise.all(given.map((token) => comeIn(token)));
+  const codes = Object.keys(invalidTokens);
+  const given = await Promise.all(Object.values(invalidTokens).map((make) => make(node)));
+  await untilWritesStop(stand);
+  const before = storedStates(stand);
+  const answers = await Promise.all(given.map((token) => joinWithToken(token)));
   expect(answers).toMatchObject(codes.map((code) => ({ ok: false, error: { code } })));
-  expect(stateOf(stand)).toEqual(before);
+  expect(storedStates(stand)).toEqual(before);
 });
 
 it('a revoked member can neither change stored state nor join again', async () => {
-  const identity = must(await comeIn(stand.order.token));
+  const identity = must(await joinWithToken(stand.order.token));
   const isListedOnAll = async (expected: boolean): Promise<boolean> => {
     const lists = await Promise.all(stand.nodes.map((each) => each.cli('member', 'ls', '--json')));
     return lists.every(
@@ -78,10 +78,12 @@ it('a revoked member can neither change stored state nor join again', async () =
   const revoked = await node.cli('member', 'revoke', identity.member, '--yes');
   expect(revoked).toMatchObject({ code: 0 });
   await until('all have the revocation', () => isListedOnAll(false));
-  await settled(stand);
+  await untilWritesStop(stand);
   expect(await attacked({ ...lies, replays }, identity)).toBe('nothing');
   const key = keyFromSeed(Buffer.from(identity.seed, 'hex'));
-  expect(await comeIn(stand.order.token, key)).toMatchObject({ error: { code: 'not-admitted' } });
+  expect(await joinWithToken(stand.order.token, key)).toMatchObject({
+    error: { code: 'not-admitted' },
+  });
 });
 
 if (isSoak())
@@ -102,7 +104,7 @@ describe.skipIf(requires({ root: true, binaries: ['setpriv'] }))('another user o
     const secrets = spawnSync('find', [stateDir, '-mindepth', '1'], nobody);
     expect(secrets).toMatchObject({ status: 1, stdout: '' });
     const prefix = ['setpriv', '--reuid=65534', '--regid=65534', '--clear-groups'];
-    const config = networkOf(runDir, { waitMs: 0 });
+    const config = networkConfig(runDir, { waitMs: 0 });
     const call = { plugin: hedgerowIpam, verb: 'ADD', containerId: 'theirs', config } as const;
     expect(await callCni({ ...call, prefix })).toMatchObject({ ok: false });
   });
@@ -111,7 +113,7 @@ describe.skipIf(requires({ root: true, binaries: ['setpriv'] }))('another user o
 it('a pod cannot request an address that is invalid, reserved, or in use on any node', async () => {
   const taken = addressOf(await node.cni('ADD', 'victim'));
   const away = addressOf(await (stand.nodes[1] as TestNode).cni('ADD', 'remote'));
-  const config = networkOf(node.place.runDir, { waitMs: 0 });
+  const config = networkConfig(node.place.runDir, { waitMs: 0 });
   const call = { plugin: hedgerowIpam, verb: 'ADD', containerId: 'pod', config } as const;
   for (const wish of [taken, away, '10.91.0.0', '10.91.0.1', '127.0.0.1', '../..', '\n{}']) {
     const { ok } = await callCni({ ...call, args: `IP=${wish}` });
@@ -122,10 +124,10 @@ it('a pod cannot request an address that is invalid, reserved, or in use on any 
 });
 
 it("a Byzantine member cannot take another member's open block", async () => {
-  const identity = must(await comeIn(stand.order.token));
+  const identity = must(await joinWithToken(stand.order.token));
   expect(await attacked(lies, identity)).toBe('entries');
   // A detected attacker is banned for a while, so a second one replays the members' messages.
-  const second = must(await comeIn(stand.order.token));
+  const second = must(await joinWithToken(stand.order.token));
   expect(await attacked({ replays, heirs }, second)).not.toBe('blocks');
 });
 

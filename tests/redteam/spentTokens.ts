@@ -6,32 +6,34 @@ import { decodeToken } from '../../packages/node-agent/src/identity/token/index.
 import { mustRun } from '../support/run.ts';
 import { hedgerow, type TestNode } from '../support/testNode.ts';
 import { until } from '../support/until.ts';
-import { comeIn } from './attacks/identity.ts';
+import { joinWithToken } from './attacks/identity.ts';
 
 async function token({ place }: TestNode, ...options: readonly string[]): Promise<string> {
-  const where = ['--state', place.stateDir, '--run', place.runDir];
-  return (await mustRun(hedgerow, ['token', 'create', ...options, ...where])).stdout.trim();
+  const directoryFlags = ['--state', place.stateDir, '--run', place.runDir];
+  return (
+    await mustRun(hedgerow, ['token', 'create', ...options, ...directoryFlags])
+  ).stdout.trim();
 }
 
 /** Makes each of them on a sponsor. */
-export const spentTokens: Readonly<Record<string, (sponsor: TestNode) => Promise<string>>> = {
+export const invalidTokens: Readonly<Record<string, (sponsor: TestNode) => Promise<string>>> = {
   'token-expired': async (sponsor) => {
-    const short = await token(sponsor, '--ttl', '1s');
-    const { expiresAtMs } = must(decodeToken(short)).invitation;
+    const shortLived = await token(sponsor, '--ttl', '1s');
+    const { expiresAtMs } = must(decodeToken(shortLived)).invitation;
     await until('it has expired', () => Date.now() > expiresAtMs);
-    return short;
+    return shortLived;
   },
   'token-used': async (sponsor) => {
-    const single = await token(sponsor, '--uses', '1');
-    must(await comeIn(single));
-    return single;
+    const singleUse = await token(sponsor, '--uses', '1');
+    must(await joinWithToken(singleUse));
+    return singleUse;
   },
   'token-revoked': async (sponsor) => {
-    const ended = await token(sponsor);
+    const revoked = await token(sponsor);
     const { stateDir, runDir } = sponsor.place;
-    const { id } = must(decodeToken(ended)).invitation;
+    const { id } = must(decodeToken(revoked)).invitation;
     await mustRun(hedgerow, ['token', 'revoke', id, '--state', stateDir, '--run', runDir]);
-    return ended;
+    return revoked;
   },
   'token-member': (sponsor) => token(sponsor, '--for', createKey().member),
 };

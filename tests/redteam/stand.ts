@@ -8,11 +8,11 @@ import { createNodes, formCluster, startReady, untilGuarded } from '../support/p
 import { usageOf } from '../support/processUsage.ts';
 import { createHome, type TestNode } from '../support/testNode.ts';
 import { until } from '../support/until.ts';
-import type { Order } from './attacks/attack.ts';
+import type { AttackConfig } from './attacks/attack.ts';
 import { storedState } from './storedState.ts';
 
 /** What the agents use, the worst of them each time. */
-export interface Use {
+export interface ResourceUsage {
   readonly residentMb: number;
   readonly cpuMs: number;
   readonly logBytes: number;
@@ -21,57 +21,61 @@ export interface Use {
 }
 
 /** A cluster under attack. */
-export interface Stand {
+export interface TargetCluster {
   readonly home: string;
   readonly nodes: readonly TestNode[];
   readonly agents: readonly AgentProcess[];
-  readonly order: Order;
+  readonly order: AttackConfig;
   /** Their usage before any attack. */
-  readonly idle: Use;
+  readonly idle: ResourceUsage;
 }
 
 const pool = 'default=10.91.0.0/16,block=24';
 
 /** A cluster that has settled. */
-export async function createStand(cleanup: Cleanup): Promise<Stand> {
+export async function createTargetCluster(cleanup: Cleanup): Promise<TargetCluster> {
   const home = createHome(cleanup);
   const nodes = await createNodes(cleanup, ['a', 'b', 'c'], home);
   const { token, started: agents } = await formCluster(nodes, [pool], startReady, 'at once');
   const order = { targets: nodes.map(({ address }) => address), token, from: '127.0.0.66' };
   // A node can be ready before its register has moved to the guardians, which changes every database.
   await untilGuarded(agents);
-  await agreed({ agents });
-  await settled({ nodes, agents });
-  return { home, nodes, agents, order, idle: useOf({ agents }) };
+  await untilAgreed({ agents });
+  await untilWritesStop({ nodes, agents });
+  return { home, nodes, agents, order, idle: maxUsage({ agents }) };
 }
 
 /** All that each node has on its disk. */
-export function stateOf({ nodes }: Pick<Stand, 'nodes'>): readonly string[] {
+export function storedStates({ nodes }: Pick<TargetCluster, 'nodes'>): readonly string[] {
   return nodes.map(({ place }) => storedState(place.stateDir));
 }
 
 /** Resolves when nothing is written any more: what others published is stored a little later. */
-export async function settled(stand: Pick<Stand, 'nodes' | 'agents'>): Promise<void> {
+export async function untilWritesStop(
+  cluster: Pick<TargetCluster, 'nodes' | 'agents'>,
+): Promise<void> {
   await until('the nodes write nothing any more', async () => {
-    const before = stateOf(stand).join();
+    const before = storedStates(cluster).join();
     await sleep(500);
     // An agent that got no CPU time has written nothing either, so each must answer first.
-    await Promise.all(stand.agents.map((agent) => agent.status()));
-    return stateOf(stand).join() === before;
+    await Promise.all(cluster.agents.map((agent) => agent.status()));
+    return storedStates(cluster).join() === before;
   });
 }
 
 /** The log lines of the ADDs and DELs that measure latency. The attacker does not cause them. */
-const ownAdds = /^.*"code":"(allocated|released)".*\n/gm;
+const measurementLogLines = /^.*"code":"(allocated|released)".*\n/gm;
 
 /** What the agents use now. */
-export function useOf({ agents }: Pick<Stand, 'agents'>): Use {
+export function maxUsage({ agents }: Pick<TargetCluster, 'agents'>): ResourceUsage {
   const each = agents.map(({ pid, place }) => ({
     ...usageOf(pid),
-    logBytes: Buffer.byteLength(readFileSync(place.logFile, 'utf8').replaceAll(ownAdds, '')),
+    logBytes: Buffer.byteLength(
+      readFileSync(place.logFile, 'utf8').replaceAll(measurementLogLines, ''),
+    ),
     files: readdirSync(`/proc/${pid}/fd`).length,
   }));
-  const maxOf = (field: keyof Use): number => Math.max(...each.map((use) => use[field]));
+  const maxOf = (field: keyof ResourceUsage): number => Math.max(...each.map((use) => use[field]));
   return {
     residentMb: maxOf('residentMb'),
     cpuMs: maxOf('cpuMs'),
@@ -81,23 +85,25 @@ export function useOf({ agents }: Pick<Stand, 'agents'>): Use {
 }
 
 /** Resolves to the seconds until no agent uses more than 1.1 times the memory of before; after five minutes at the latest. */
-export async function calmOf(stand: Stand): Promise<number> {
+export async function secondsToRecover(cluster: TargetCluster): Promise<number> {
   const sinceMs = performance.now();
-  const passedS = (): number => (performance.now() - sinceMs) / 1000;
-  while (useOf(stand).residentMb > 1.1 * stand.idle.residentMb && passedS() < 300) {
+  const elapsedSeconds = (): number => (performance.now() - sinceMs) / 1000;
+  while (maxUsage(cluster).residentMb > 1.1 * cluster.idle.residentMb && elapsedSeconds() < 300) {
     await sleep(500);
   }
-  return passedS();
+  return elapsedSeconds();
 }
 
 /** Who owns what, as each agent sees it, as text. */
-async function ownedIn({ agents }: Pick<Stand, 'agents'>): Promise<readonly string[]> {
+async function ownershipViews({
+  agents,
+}: Pick<TargetCluster, 'agents'>): Promise<readonly string[]> {
   const maps = await Promise.all(agents.map((agent) => agent.map()));
   return maps.map(({ pools }) => JSON.stringify(pools.map(({ pieces }) => pieces)));
 }
 
 /** Which blocks each agent has open for its containers, as text. */
-export async function openIn({ agents }: Pick<Stand, 'agents'>): Promise<string> {
+export async function openBlocksText({ agents }: Pick<TargetCluster, 'agents'>): Promise<string> {
   const all = await Promise.all(agents.map((agent) => agent.status()));
   const holdings = all.map(({ pools }) => pools.flatMap((pool) => pool.holdings));
   const open = holdings.map((each) => each.filter(({ use }) => use === 'committed'));
@@ -105,8 +111,8 @@ export async function openIn({ agents }: Pick<Stand, 'agents'>): Promise<string>
 }
 
 /** Resolves when all agents are ready and connected, know the same members and have the same map. */
-export async function agreed(stand: Pick<Stand, 'agents'>): Promise<void> {
-  const { agents } = stand;
+export async function untilAgreed(cluster: Pick<TargetCluster, 'agents'>): Promise<void> {
+  const { agents } = cluster;
   await until('the agents agree', async () => {
     await sleep(200);
     const all = await Promise.all(agents.map((agent) => agent.status()));
@@ -114,12 +120,12 @@ export async function agreed(stand: Pick<Stand, 'agents'>): Promise<void> {
       const connectedPeers = peers.filter(({ name, connected }) => connected && name !== '');
       return state === 'ready' && connectedPeers.length >= agents.length - 1;
     });
-    const known = all.map(({ member, peers }) => {
+    const memberLists = all.map(({ member, peers }) => {
       const named = peers.filter(({ name }) => name !== '');
       return [member, ...named.map((peer) => peer.member)].sort().join();
     });
-    const owned = await ownedIn(stand);
-    return areAllConnected && new Set(known).size === 1 && new Set(owned).size === 1;
+    const owned = await ownershipViews(cluster);
+    return areAllConnected && new Set(memberLists).size === 1 && new Set(owned).size === 1;
   });
 }
 
@@ -128,17 +134,17 @@ export async function agreed(stand: Pick<Stand, 'agents'>): Promise<void> {
  * time, which gets its own address back: others would fill the open block one day, and the states would change without any
  * attack.
  */
-export async function addsOn(
-  { nodes }: Pick<Stand, 'nodes'>,
+export async function timeAdds(
+  { nodes }: Pick<TargetCluster, 'nodes'>,
   count: number,
 ): Promise<readonly number[]> {
-  const took: number[] = [];
+  const durationsMs: number[] = [];
   for (let n = 0; n < count; n += 1) {
     const node = nodes[n % nodes.length] as TestNode;
     const added = await node.cni('ADD', 'measured');
     if (!added.ok) throw new Error(`ADD failed: ${JSON.stringify(added.answer)}`);
-    took.push(added.ms);
+    durationsMs.push(added.ms);
     await node.cni('DEL', 'measured');
   }
-  return took;
+  return durationsMs;
 }

@@ -6,10 +6,10 @@ import { constants, setPriority } from 'node:os';
 import { fileURLToPath } from 'node:url';
 import type { Cleanup } from '../support/cleanup.ts';
 import { compileCache } from '../support/compileCache.ts';
-import type { Order } from './attacks/attack.ts';
+import type { AttackConfig } from './attacks/attack.ts';
 
 /** An attack under way. */
-export interface Attacking {
+export interface RunningAttack {
   /** The number of attempts of each attack, at the end. Rejects if the attacker itself failed. */
   readonly struck: Promise<Readonly<Record<string, number>>>;
   stop(): void;
@@ -19,7 +19,7 @@ export interface Attacking {
  * A program that only computes, in the place that the attacker will have. Beside any busy program an ADD takes half as long again: that
  * is the machine, and no effect of an attack. Returns what ends it.
  */
-export function startNeighbour(cleanup: Cleanup): () => void {
+export function startBusyLoop(cleanup: Cleanup): () => void {
   const child = spawn(process.execPath, ['-e', 'for (;;);'], { stdio: 'ignore' });
   if (child.pid !== undefined) setPriority(child.pid, constants.priority.PRIORITY_LOW);
   const stop = (): void => void child.kill('SIGKILL');
@@ -32,11 +32,11 @@ export function startAttack(
   cleanup: Cleanup,
   names: readonly string[],
   seconds: number,
-  order: Order,
-): Attacking {
+  config: AttackConfig,
+): RunningAttack {
   const program = fileURLToPath(new URL('attacker.ts', import.meta.url));
   const args = ['--conditions=hedgerow-source', program, names.join(), `${seconds}`];
-  const child = spawn(process.execPath, [...args, JSON.stringify(order)], {
+  const child = spawn(process.execPath, [...args, JSON.stringify(config)], {
     env: { ...process.env, ...compileCache },
     stdio: ['ignore', 'pipe', 'pipe'],
   });
@@ -45,34 +45,38 @@ export function startAttack(
   const stop = (): void => void child.kill('SIGKILL');
   cleanup.add(`attacker ${names.join()}`, stop);
   let stdout = '';
-  let faults = '';
+  let stderr = '';
   child.stdout.on('data', (chunk) => {
     stdout += chunk;
   });
   child.stderr.on('data', (chunk) => {
-    faults += chunk;
+    stderr += chunk;
   });
   const struck = new Promise<Readonly<Record<string, number>>>((resolve, reject) => {
     child.once('error', reject);
     child.once('close', (code, signal) => {
       if (code === 0) resolve(JSON.parse(stdout));
       else if (signal !== null) resolve({});
-      else reject(new Error(`the attacker failed: ${faults}`));
+      else reject(new Error(`the attacker failed: ${stderr}`));
     });
   });
   return { struck, stop };
 }
 
 /** An attacker that waits for its turns. */
-export interface Turns {
+export interface TurnAttacker {
   /** Attacks for `ms`, and resolves to the number of attempts. Rejects if the attacker ends. */
   strike(ms: number): Promise<number>;
   stop(): void;
 }
 
 /** Resolves once the attacker has loaded, so that its start is not part of a turn. */
-export async function startTurns(cleanup: Cleanup, name: string, order: Order): Promise<Turns> {
-  const child = fork(new URL('turnAttacker.ts', import.meta.url), [name, JSON.stringify(order)]);
+export async function startTurnAttacker(
+  cleanup: Cleanup,
+  name: string,
+  config: AttackConfig,
+): Promise<TurnAttacker> {
+  const child = fork(new URL('turnAttacker.ts', import.meta.url), [name, JSON.stringify(config)]);
   if (child.pid !== undefined) setPriority(child.pid, constants.priority.PRIORITY_LOW);
   const stop = (): void => void child.kill('SIGKILL');
   cleanup.add(`attacker ${name}`, stop);

@@ -21,15 +21,15 @@ import { createCleanup } from '../support/cleanup.ts';
 import { createNodes, formCluster, startReady, untilGuarded } from '../support/processCluster.ts';
 import { createHome, type TestNode } from '../support/testNode.ts';
 import { until } from '../support/until.ts';
-import { comeIn } from './attacks/identity.ts';
-import { createThief, messageFrame, type Thief } from './attacks/thief.ts';
+import { joinWithToken } from './attacks/identity.ts';
+import { createRogueNode, messageFrame, type RogueNode } from './attacks/thief.ts';
 
 const cleanup = createCleanup();
 let nodes: readonly TestNode[];
 let agents: AgentProcess[];
 let key: string;
 /** An admitted member that has not been detected yet. It publishes what the stolen key signs. */
-let thief: Thief;
+let thief: RogueNode;
 beforeAll(async () => {
   const home = createHome(cleanup);
   nodes = await createNodes(cleanup, ['a', 'b', 'c'], home);
@@ -40,8 +40,8 @@ beforeAll(async () => {
   // A plain `forget` needs the guardians of the first node.
   await untilGuarded(agents);
   await until('somebody else is let in', async () => {
-    const identity = await comeIn(token);
-    if (identity.ok) thief = await createThief({ token, identity: identity.value });
+    const identity = await joinWithToken(token);
+    if (identity.ok) thief = await createRogueNode({ token, identity: identity.value });
     return identity.ok;
   });
 });

@@ -22,7 +22,7 @@ export function storedState(stateDir: string): string {
         .prepare(`SELECT * FROM ${table}`)
         .all()
         .filter((row) => !isPreviousAddress(row))
-        .map((row) => `${table} ${textOf(row)}`),
+        .map((row) => `${table} ${serializeRow(row)}`),
     );
     database.close();
     return rows.sort().join('\n');
@@ -37,7 +37,7 @@ function isPreviousAddress({ name }: Record<string, unknown>): boolean {
 }
 
 /** Ignores promises to the owner, whose periodic reads of its register raise the promised ballot. */
-function textOf({ sum, ...row }: Record<string, unknown>): string {
+function serializeRow({ sum, ...row }: Record<string, unknown>): string {
   const { owner, value } = row;
   if (typeof owner !== 'string' || typeof value !== 'string')
     return JSON.stringify({ ...row, sum }, hex);

@@ -4,7 +4,15 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { Cleanup } from '../support/cleanup.ts';
 import { until } from '../support/until.ts';
 import type { Identity } from './attacks/identity.ts';
-import { addsOn, agreed, openIn, type Stand, settled, stateOf, useOf } from './stand.ts';
+import {
+  maxUsage,
+  openBlocksText,
+  storedStates,
+  type TargetCluster,
+  timeAdds,
+  untilAgreed,
+  untilWritesStop,
+} from './stand.ts';
 import { startAttack } from './startAttack.ts';
 
 /** What an attack led to. */
@@ -21,7 +29,7 @@ export interface Outcome {
 }
 
 /** How to attack. */
-export interface Assault {
+export interface AttackOptions {
   readonly names: readonly string[];
   readonly seconds: number;
   /** The attacker's identity, if it is a member. */
@@ -33,48 +41,48 @@ export interface Assault {
 /** Attacks for `seconds`, then waits until the agents agree and hold no more connections than before. */
 export async function tryAttack(
   cleanup: Cleanup,
-  stand: Stand,
-  { names, seconds, identity, pauseMs = 0 }: Assault,
+  cluster: TargetCluster,
+  { names, seconds, identity, pauseMs = 0 }: AttackOptions,
 ): Promise<Outcome> {
-  const before = useOf(stand);
-  const open = await openIn(stand);
-  const state = stateOf(stand).join();
+  const before = maxUsage(cluster);
+  const openBlocksBefore = await openBlocksText(cluster);
+  const state = storedStates(cluster).join();
   const begunMs = performance.now();
   const { struck } = startAttack(cleanup, names, seconds, {
-    ...stand.order,
+    ...cluster.order,
     ...(identity && { identity }),
   });
   let isOver = false;
-  const over = struck.finally(() => {
+  const finished = struck.finally(() => {
     isOver = true;
   });
   // The `await` below reports a failure.
-  over.catch(() => {});
+  finished.catch(() => {});
   let mostMb = 0;
   const sampleMemory = (): void => {
-    mostMb = Math.max(mostMb, useOf(stand).residentMb);
+    mostMb = Math.max(mostMb, maxUsage(cluster).residentMb);
   };
   while (!isOver) {
     sampleMemory();
-    await addsOn(stand, 3);
+    await timeAdds(cluster, 3);
     await sleep(pauseMs);
   }
-  const lastedMs = performance.now() - begunMs;
-  const after = useOf(stand);
+  const durationMs = performance.now() - begunMs;
+  const after = maxUsage(cluster);
   await until('the connections of the attacker are gone', () => {
     sampleMemory();
-    return useOf(stand).files <= before.files + 8;
+    return maxUsage(cluster).files <= before.files + 8;
   });
-  await agreed(stand);
-  await settled(stand);
-  const isAsBefore = stateOf(stand).join() === state;
-  const isOpen = (await openIn(stand)) === open;
+  await untilAgreed(cluster);
+  await untilWritesStop(cluster);
+  const isStateUnchanged = storedStates(cluster).join() === state;
+  const areBlocksUnchanged = (await openBlocksText(cluster)) === openBlocksBefore;
   return {
     attacks: names.join(', '),
-    struck: await over,
+    struck: await finished,
     mostMb,
-    logBytes: useOf(stand).logBytes - before.logBytes,
-    changed: !isOpen ? 'blocks' : isAsBefore ? 'nothing' : 'entries',
-    cpuMs: ((after.cpuMs - before.cpuMs) / lastedMs) * 1000,
+    logBytes: maxUsage(cluster).logBytes - before.logBytes,
+    changed: !areBlocksUnchanged ? 'blocks' : isStateUnchanged ? 'nothing' : 'entries',
+    cpuMs: ((after.cpuMs - before.cpuMs) / durationMs) * 1000,
   };
 }

@@ -3,10 +3,12 @@
 
 import { attacks } from './attacks/all.ts';
 
-const [name = '', order = '{}'] = process.argv.slice(2);
+const [name = '', configJson = '{}'] = process.argv.slice(2);
 const attack = attacks[name];
 if (attack === undefined) throw new Error(`there are ${Object.keys(attacks).join(', ')}`);
-const strikes = await attack(JSON.parse(order));
-process.on('message', async (ms: number) => process.send?.(await strikes(AbortSignal.timeout(ms))));
+const runAttack = await attack(JSON.parse(configJson));
+process.on('message', async (ms: number) =>
+  process.send?.(await runAttack(AbortSignal.timeout(ms))),
+);
 process.on('disconnect', () => process.exit(0));
 process.send?.(0);

@@ -2,15 +2,15 @@ import { isDeepStrictEqual } from 'node:util';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { findViolation } from './checker.ts';
-import type { Completed, Held, History, Unconfirmed } from './history.ts';
+import type { Binding, CompletedCall, History, UnconfirmedChange } from './history.ts';
 
 /**
  * Parses calls such as `1-2 allocate a x` and `3-4 list a=x`. A result is `ADDRESS/VALUE/REVISION`, or its beginning.
  * In `1-? allocate a x`, the outcome is unknown and `x` is requested; with `1-?2`, the caller gave up at 2. Other fields are `KEY=VALUE`.
  */
 function parse(text: string): History {
-  const completed: Completed[] = [];
-  const unconfirmed: Unconfirmed[] = [];
+  const completed: CompletedCall[] = [];
+  const unconfirmed: UnconfirmedChange[] = [];
   for (const line of text.split('; ')) {
     const [times = '', method, ...words] = line.trim().split(/ +/);
     const [start = 0, end = 0] = times.split(/-\??/).map((time) => Number(time || Infinity));
@@ -29,7 +29,7 @@ function parse(text: string): History {
   return { completed, unconfirmed };
 }
 
-function parseHeld(text = ''): Held | undefined {
+function parseHeld(text = ''): Binding | undefined {
   const [address, value, revision = 0] = text.split('/');
   return address ? { address, value, revision: Number(revision) } : undefined;
 }
@@ -137,7 +137,7 @@ test.each([
 const addresses = ['x', 'y'];
 
 type Addresses = Readonly<Record<string, string>>;
-type Call = Completed | Unconfirmed;
+type Call = CompletedCall | UnconfirmedChange;
 
 /** Returns every state that can follow the call. It shares no code with the checker's model. */
 function outcomes(held: Addresses, call: Call): readonly Addresses[] {

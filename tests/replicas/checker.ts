@@ -4,13 +4,13 @@
 // The checker walks through time, and keeps every candidate that explains the history so far. When a call ends, each candidate must
 // place it, possibly after other running calls.
 
-import type { Completed, History } from './history.ts';
+import type { CompletedCall, History } from './history.ts';
 import { keyOf, type Table } from './model.ts';
-import { apply, covers, type State } from './unconfirmed.ts';
+import { apply, type State, subsumes } from './unconfirmed.ts';
 
 /** The first answer that no order of the calls explains. */
 export interface Violation {
-  readonly call: Completed;
+  readonly call: CompletedCall;
   /** What the allocator may have held when the checker had to place the call. */
   readonly possible: readonly Table[];
 }
@@ -18,7 +18,7 @@ export interface Violation {
 interface Candidate {
   readonly state: State;
   /** The running calls that this candidate has not placed yet, by their index in the history. */
-  readonly unplaced: ReadonlyMap<number, Completed>;
+  readonly unplaced: ReadonlyMap<number, CompletedCall>;
 }
 
 /** Returns undefined if the history is linearizable. The allocator starts empty. Calls that share an instant count as concurrent. */
@@ -43,7 +43,7 @@ export function findViolation({ completed, unconfirmed }: History): Violation | 
         unplaced: new Map(unplaced).set(event.id, event.call),
       }));
     } else {
-      const next = place(candidates, event.id);
+      const next = linearizeCall(candidates, event.id);
       if (next.length === 0) {
         const possible = candidates.map(({ state }) => state.table);
         return { call: event.call, possible };
@@ -55,31 +55,38 @@ export function findViolation({ completed, unconfirmed }: History): Violation | 
 }
 
 /** Extends the candidates in every way that ends with the given call. */
-function place(candidates: readonly Candidate[], ending: number): readonly Candidate[] {
+function linearizeCall(
+  candidates: readonly Candidate[],
+  endingCallId: number,
+): readonly Candidate[] {
   const seen = new Map<string, readonly Candidate[]>();
-  const queue = candidates.map(placeReads);
+  const queue = candidates.map(linearizeReads);
   for (const candidate of queue) {
     const key = `${[...candidate.unplaced.keys()]} ${keyOf(candidate.state.table)}`;
-    const rivals = seen.get(key) ?? [];
-    if (rivals.some((rival) => covers(rival.state, candidate.state))) continue;
-    seen.set(key, [...rivals.filter((rival) => !covers(candidate.state, rival.state)), candidate]);
-    if (!candidate.unplaced.has(ending)) continue;
+    const equivalents = seen.get(key) ?? [];
+    if (equivalents.some((other) => subsumes(other.state, candidate.state))) continue;
+    seen.set(key, [
+      ...equivalents.filter((other) => !subsumes(candidate.state, other.state)),
+      candidate,
+    ]);
+    if (!candidate.unplaced.has(endingCallId)) continue;
     for (const [id, call] of candidate.unplaced) {
       const unplaced = new Map(candidate.unplaced);
       unplaced.delete(id);
-      for (const state of apply(candidate.state, call)) queue.push(placeReads({ state, unplaced }));
+      for (const state of apply(candidate.state, call))
+        queue.push(linearizeReads({ state, unplaced }));
     }
   }
-  return [...seen.values()].flat().filter(({ unplaced }) => !unplaced.has(ending));
+  return [...seen.values()].flat().filter(({ unplaced }) => !unplaced.has(endingCallId));
 }
 
 /** Places the reads that match the state as it is. They change nothing, so placing them later cannot explain more. */
-function placeReads({ state, unplaced }: Candidate): Candidate {
-  const matches = (call: Completed): boolean =>
+function linearizeReads({ state, unplaced }: Candidate): Candidate {
+  const matches = (call: CompletedCall): boolean =>
     isRead(call) && apply({ ...state, spare: [] }, call)[0]?.table === state.table;
   return { state, unplaced: new Map([...unplaced].filter(([, call]) => !matches(call))) };
 }
 
-function isRead(call: Completed): boolean {
+function isRead(call: CompletedCall): boolean {
   return call.method === 'list' || call.method === 'lookup';
 }

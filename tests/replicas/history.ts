@@ -1,7 +1,7 @@
 // What the callers of a replicated allocator saw.
 
 /** What a name holds. */
-export interface Held {
+export interface Binding {
   readonly address: string;
   readonly value: unknown;
   readonly revision: number;
@@ -21,32 +21,32 @@ export interface Change {
 
 /** A change with its result, or with the code of its refusal. */
 export interface AnsweredChange extends Change {
-  readonly held?: Held | undefined;
+  readonly held?: Binding | undefined;
   readonly refusal?: string | undefined;
 }
 
 /** A call that the allocator answered. `held` is undefined if the name had nothing. */
-export type Answered =
+export type AnsweredCall =
   | AnsweredChange
-  | { readonly method: 'lookup'; readonly name: string; readonly held: Held | undefined }
-  | { readonly method: 'list'; readonly bindings: Readonly<Record<string, Held>> };
+  | { readonly method: 'lookup'; readonly name: string; readonly held: Binding | undefined }
+  | { readonly method: 'list'; readonly bindings: Readonly<Record<string, Binding>> };
 
 /**
  * A change with an unknown outcome. It takes effect at most once, after its start. It cannot take effect after an answered change of one
  * of its names that started after it was abandoned.
  */
-export interface Unconfirmed extends Change {
+export interface UnconfirmedChange extends Change {
   readonly start: number;
   readonly abandoned: number;
 }
 
 /** An answered call with its times. All times of a history come from one clock. */
-export type Completed = Answered & { readonly start: number; readonly end: number };
+export type CompletedCall = AnsweredCall & { readonly start: number; readonly end: number };
 
 /** Unsent changes and failed reads are left out, because they must have no effect. */
 export interface History {
-  readonly completed: readonly Completed[];
-  readonly unconfirmed: readonly Unconfirmed[];
+  readonly completed: readonly CompletedCall[];
+  readonly unconfirmed: readonly UnconfirmedChange[];
 }
 
 export function namesOf({

@@ -6,19 +6,19 @@ export interface Lease {
   readonly until: number;
 }
 
-export type Leased = IpamAllocation<Lease>;
+export type LeasedAllocation = IpamAllocation<Lease>;
 
 const pools = ['leases'];
 
 /** The service's functions. Each is safe to repeat after an outage. */
 export function leaseService(ipam: () => Ipam<Lease>) {
-  const leases = async (): Promise<readonly Leased[]> =>
+  const leases = async (): Promise<readonly LeasedAllocation[]> =>
     must(await ipam().list({ pools })).allocations;
   return {
     leases,
     acquire: (name: string, until: number, requested?: readonly string[]) =>
       ipam().allocate(name, { pools, requested, value: { until } }),
-    async renew(name: string, until: number): Promise<Leased | 'expired'> {
+    async renew(name: string, until: number): Promise<LeasedAllocation | 'expired'> {
       try {
         return must(await ipam().update(name, { value: { until } }))[0];
       } catch (error) {
@@ -28,7 +28,7 @@ export function leaseService(ipam: () => Ipam<Lease>) {
     },
     findExpired: async (now: number) =>
       (await leases()).filter(({ value }) => value && value.until <= now),
-    async expire({ name, revision }: Leased): Promise<'expired' | 'renewed'> {
+    async expire({ name, revision }: LeasedAllocation): Promise<'expired' | 'renewed'> {
       const released = await ipam().release(name, { ifRevision: revision });
       if (!released.ok && released.error.code === 'wrong-revision') return 'renewed';
       must(released);

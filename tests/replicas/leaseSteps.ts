@@ -5,7 +5,7 @@ import { expect } from 'vitest';
 import { until } from '../support/until.ts';
 import type { Cluster, Replica } from './cluster.ts';
 import type { Fault } from './faults.ts';
-import type { Leased } from './leaseService.ts';
+import type { LeasedAllocation } from './leaseService.ts';
 import { findLeader, killAll } from './schedule.ts';
 
 const gateway = '10.9.1.1';
@@ -36,7 +36,7 @@ export async function sweepDuring(cluster: Cluster, fault: Fault, now: number): 
     );
   const renew = (name: string) =>
     until(`${name} has an answer`, () => server.remote().call('renew', name, now + 1));
-  const expire = (lease: Leased) =>
+  const expire = (lease: LeasedAllocation) =>
     until(`${lease.name} is swept`, () => sweeper.remote().call('expire', lease));
 
   await Promise.all(['early', 'racing', 'silent'].flatMap(namesOf).map(acquire));
@@ -84,6 +84,6 @@ async function leasesOn({ name, remote }: Replica): Promise<object> {
 }
 
 /** Omits the revisions, because a restore assigns new ones. */
-function contentOf(leases: readonly Leased[]): object {
+function contentOf(leases: readonly LeasedAllocation[]): object {
   return Object.fromEntries(leases.map(({ name, revision: _, ...content }) => [name, content]));
 }

@@ -1,7 +1,7 @@
 // The sequential allocator that a history must match: a name has at most one address, and an address at most one name.
 // The allocator chooses addresses and revisions, so the model leaves them open until a caller sees them.
 
-import type { AnsweredChange, Change, Held } from './history.ts';
+import type { AnsweredChange, Binding, Change } from './history.ts';
 
 interface Row {
   readonly address?: string | undefined;
@@ -26,7 +26,7 @@ export function keyOf({ rows, revision }: Table): string {
 }
 
 /** Returns the table if a caller can see `held` in it, and otherwise undefined. It is the same object if nothing was open. */
-export function observe(table: Table, name: string, held: Held | undefined): Table | undefined {
+export function observe(table: Table, name: string, held: Binding | undefined): Table | undefined {
   const row = table.rows.get(name);
   if (row === undefined || held === undefined) return row === held ? table : undefined;
   const { address = held.address, revision = held.revision } = row;
@@ -37,7 +37,7 @@ export function observe(table: Table, name: string, held: Held | undefined): Tab
 }
 
 /** Returns the table after a change that succeeds, or undefined if it cannot. */
-export function perform(table: Table, change: Change): Table | undefined {
+export function applyChange(table: Table, change: Change): Table | undefined {
   const { method, name, requested, value } = change;
   if (method === 'release') return release(table, change);
   if (method === 'update') return update(table, change);
@@ -45,22 +45,22 @@ export function perform(table: Table, change: Change): Table | undefined {
 }
 
 /** Returns the table after a change, or undefined if the change cannot have this answer. */
-export function answer(table: Table, call: AnsweredChange): Table | undefined {
+export function applyAnswered(table: Table, call: AnsweredChange): Table | undefined {
   const { method, name, newName = name, held, refusal } = call;
-  if (refusal !== undefined) return isJustified(table, call) ? table : undefined;
+  if (refusal !== undefined) return isRefusalJustified(table, call) ? table : undefined;
   if (method === 'release') {
-    const seen = observe(table, name, held);
-    return seen && release(seen, call);
+    const observed = observe(table, name, held);
+    return observed && release(observed, call);
   }
   if (held === undefined || !fulfils(held, call)) return undefined;
-  const next = perform(table, call);
+  const next = applyChange(table, call);
   // Revisions are 0 until all replicas have announced their feature level.
   const isNewer = held.revision > table.revision || table.revision === 0;
   if (next === undefined || (next !== table && !isNewer)) return undefined;
   return observe(next, newName, held);
 }
 
-function fulfils(held: Held, { requested = held.address, value = held.value }: Change): boolean {
+function fulfils(held: Binding, { requested = held.address, value = held.value }: Change): boolean {
   return requested === held.address && value === held.value;
 }
 
@@ -90,7 +90,7 @@ function isRepeatedRename({ rows }: Table, { newName = '', renameId }: Change): 
 }
 
 /** Checks the refusals that concern names and revisions, and accepts all others. */
-function isJustified(table: Table, call: AnsweredChange): boolean {
+function isRefusalJustified(table: Table, call: AnsweredChange): boolean {
   const { name, newName = name, ifRevision, refusal } = call;
   const row = table.rows.get(name);
   if (refusal === 'unknown-name') return row === undefined && !isRepeatedRename(table, call);

@@ -21,7 +21,7 @@ import {
   restartAll,
   startThree,
 } from './schedule.ts';
-import { allocate, namesAfterPowerCut, perform, startQuiet } from './singleCalls.ts';
+import { allocate, namesAfterPowerCut, perform, startWithoutCallers } from './singleCalls.ts';
 
 const seed = Number(process.env['CHAOS_SEED'] ?? 1);
 const hangMs = 5000;
@@ -86,7 +86,7 @@ describe.skipIf(requires(needs))(`three replicas under faults, with CHAOS_SEED=$
 
   it('lose no renewed lease, and are restored with their gateway and exclusions', async () => {
     cluster = await createCluster(cleanup, project, seed);
-    await addLeasePool(await startQuiet(cluster, 3));
+    await addLeasePool(await startWithoutCallers(cluster, 3));
     for (const [now, fault] of [kill, pause, partition].entries())
       await sweepDuring(cluster, fault, now);
     await restoreLeases(cluster);
@@ -94,7 +94,7 @@ describe.skipIf(requires(needs))(`three replicas under faults, with CHAOS_SEED=$
 
   it('sync on another thread, also when they merge the write-ahead log', async () => {
     cluster = await createCluster(cleanup, project, seed);
-    const leader = await startQuiet(cluster, 1);
+    const leader = await startWithoutCallers(cluster, 1);
     // The agent's other writes still block, so wait for a series of calls without one.
     const blockingSyncs = async () => {
       const before = leader.slowDisk.syncs();
@@ -108,7 +108,7 @@ describe.skipIf(requires(needs))(`three replicas under faults, with CHAOS_SEED=$
 
   it('answer once two of three have synced, and no earlier', async () => {
     cluster = await createCluster(cleanup, project, seed);
-    const leader = await startQuiet(cluster, 3);
+    const leader = await startWithoutCallers(cluster, 3);
     leader.slowDisk.setDelay(hangMs);
     await allocate(leader, 'slow-leader');
     for (const { slowDisk } of cluster.replicas) slowDisk.setDelay(hangMs);
@@ -120,7 +120,7 @@ describe.skipIf(requires(needs))(`three replicas under faults, with CHAOS_SEED=$
   it('lose a confirmed name if they vote before their sync', async () => {
     skipSyncWait(cleanup, project);
     cluster = await createCluster(cleanup, project, seed);
-    const leader = await startQuiet(cluster, 1);
+    const leader = await startWithoutCallers(cluster, 1);
     let isLost = false;
     // Another write of the agent, or the kernel, may happen to store the name.
     for (let attempt = 0; attempt < 8 && !isLost; attempt++) {

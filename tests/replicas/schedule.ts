@@ -7,7 +7,7 @@ import { until } from '../support/until.ts';
 import type { Cluster, Replica } from './cluster.ts';
 import { type Fault, kill, partition, pause } from './faults.ts';
 import type { Change } from './history.ts';
-import { record } from './workload.ts';
+import { callAndRecord } from './workload.ts';
 
 const faults = [kill, pause, partition];
 const departures = [
@@ -28,7 +28,7 @@ async function deposeLeader(cluster: Cluster, fault: Fault): Promise<void> {
   const leader = await until('a replica leads', () => findLeader(cluster));
   cluster.note(`${fault.name} the leader ${leader.name}`);
   await fault(leader, async () => {
-    await cluster.untilServing(allBut(cluster, leader));
+    await cluster.untilServing(replicasExcept(cluster, leader));
     cluster.note('the others serve');
   });
   await cluster.untilServing(cluster.replicas);
@@ -37,11 +37,11 @@ async function deposeLeader(cluster: Cluster, fault: Fault): Promise<void> {
 /** Isolates the leader, and asks it for a name that the others have allocated since. Any answer is stale, because no caller releases that name. */
 export async function readFromIsolatedLeader(cluster: Cluster): Promise<void> {
   const call = ({ name, remote }: Replica, method: 'allocate' | 'lookup') =>
-    record(name, remote(), cluster.recording, { method, name: 'unseen', timeoutMs: 60_000 });
+    callAndRecord(name, remote(), cluster.recording, { method, name: 'unseen', timeoutMs: 60_000 });
   const leader = await until('a replica leads', () => findLeader(cluster));
   cluster.note(`read from the isolated leader ${leader.name}`);
   await partition(leader, async () => {
-    for (const other of allBut(cluster, leader))
+    for (const other of replicasExcept(cluster, leader))
       await until(`${other.name} allocates`, () => call(other, 'allocate'));
     await call(leader, 'lookup');
   });
@@ -54,7 +54,7 @@ export async function readFromIsolatedLeader(cluster: Cluster): Promise<void> {
 export async function repeatAbandonedChanges(cluster: Cluster): Promise<void> {
   const { recording } = cluster;
   const call = ({ name, remote }: Replica, change: Omit<Change, 'name'>, timeoutMs = 60_000) =>
-    record(name, remote(), recording, { ...change, name: 'repeated', timeoutMs });
+    callAndRecord(name, remote(), recording, { ...change, name: 'repeated', timeoutMs });
   const changesOn = ({ remote }: Replica) => remote().call('changeCountOf', 'repeated');
   const pairs = [
     [{ method: 'allocate' }, { method: 'release' }],
@@ -64,12 +64,12 @@ export async function repeatAbandonedChanges(cluster: Cluster): Promise<void> {
       { method: 'update', value: 2 },
     ],
   ] as const;
-  for (const [change, undoing] of pairs) {
+  for (const [change, inverse] of pairs) {
     recording.isPaused = true;
     const leader = await until('a replica leads', () => findLeader(cluster));
-    const follower = allBut(cluster, leader)[0] as Replica;
+    const follower = replicasExcept(cluster, leader)[0] as Replica;
     const list = () =>
-      record(follower.name, follower.remote(), recording, {
+      callAndRecord(follower.name, follower.remote(), recording, {
         method: 'list',
         name: '',
         timeoutMs: 60_000,
@@ -80,7 +80,7 @@ export async function repeatAbandonedChanges(cluster: Cluster): Promise<void> {
     await partition(follower, async () => {
       await call(follower, change, 200);
       await until('the change is repeated', () => call(leader, change));
-      await until('the change is undone', () => call(leader, undoing));
+      await until('the change is undone', () => call(leader, inverse));
     });
     // The follower stays idle until it has caught up, because a new call would replace the late one at the leader.
     await until(
@@ -94,17 +94,17 @@ export async function repeatAbandonedChanges(cluster: Cluster): Promise<void> {
 
 /** Replaces each replica in a different way. Each fault strikes once before a replacement, and once during one. */
 export async function replaceAll(cluster: Cluster, random: Random): Promise<void> {
-  const before = shuffled(faults, random);
-  const during = shuffled(faults, random);
-  const ways = shuffled(departures, random);
+  const faultsBefore = shuffled(faults, random);
+  const faultsDuring = shuffled(faults, random);
+  const departureOrder = shuffled(departures, random);
   for (const old of [...cluster.replicas]) {
-    await deposeLeader(cluster, before.pop() as Fault);
-    const departure = ways.pop();
+    await deposeLeader(cluster, faultsBefore.pop() as Fault);
+    const departure = departureOrder.pop();
     if (departure === 'is removed after its death') await old.kill();
-    const victim = pick(random, allBut(cluster, old));
-    const successor = await cluster.add(pick(random, allBut(cluster, old)));
+    const victim = pick(random, replicasExcept(cluster, old));
+    const successor = await cluster.add(pick(random, replicasExcept(cluster, old)));
     const remover = departure === 'removes itself' ? old : successor;
-    const fault = during.pop() as Fault;
+    const fault = faultsDuring.pop() as Fault;
     cluster.note(`${old.name} ${departure}; ${fault.name} ${victim.name}`);
     // This fault may leave no quorum, so it ends after a time instead of after progress.
     await Promise.all([
@@ -143,6 +143,6 @@ export async function findLeader({ replicas }: Cluster): Promise<Replica | undef
   return undefined;
 }
 
-function allBut({ replicas }: Cluster, excluded: Replica): readonly Replica[] {
+function replicasExcept({ replicas }: Cluster, excluded: Replica): readonly Replica[] {
   return [...replicas].filter((replica) => replica !== excluded);
 }

@@ -27,7 +27,7 @@ export async function namesAfterPowerCut(cluster: Cluster): Promise<readonly unk
 }
 
 /** Starts replicas without random callers, allocates the name `first`, and returns the leader. */
-export async function startQuiet(cluster: Cluster, size: number): Promise<Replica> {
+export async function startWithoutCallers(cluster: Cluster, size: number): Promise<Replica> {
   cluster.recording.isPaused = true;
   const founder = await cluster.add();
   while (cluster.replicas.size < size) await cluster.add(founder);

@@ -1,35 +1,41 @@
 // Explains an answer with the help of unconfirmed changes. A change that shares no name and no address with a call, not even through
 // other changes, can as well take effect after it. The search therefore tries only the related ones.
 
-import { type Change, type Completed, type Held, namesOf, type Unconfirmed } from './history.ts';
-import { answer, keyOf, observe, perform, type Table } from './model.ts';
+import {
+  type Binding,
+  type Change,
+  type CompletedCall,
+  namesOf,
+  type UnconfirmedChange,
+} from './history.ts';
+import { applyAnswered, applyChange, keyOf, observe, type Table } from './model.ts';
 
 export interface State {
   readonly table: Table;
   /** The unconfirmed changes that have started, and may still take effect. */
-  readonly spare: readonly Unconfirmed[];
+  readonly spare: readonly UnconfirmedChange[];
 }
 
-type Subject = Omit<Change, 'method'> & { readonly held?: Held | undefined };
+type Subject = Omit<Change, 'method'> & { readonly held?: Binding | undefined };
 
 /** Returns each state that can follow the call. There is none if the call cannot have this answer. */
-export function apply(state: State, call: Completed): readonly State[] {
+export function apply(state: State, call: CompletedCall): readonly State[] {
   if (call.method === 'list') return applyList(state, call.bindings);
   if (call.method === 'lookup')
     return explain([state], call, (table) => observe(table, call.name, call.held));
-  const survives = (change: Unconfirmed): boolean =>
+  const survives = (change: UnconfirmedChange): boolean =>
     change.abandoned >= call.start || !namesOf(change).some((name) => namesOf(call).includes(name));
-  const states = explain([state], call, (table) => answer(table, call));
+  const states = explain([state], call, (table) => applyAnswered(table, call));
   return states.map(({ table, spare }) => ({ table, spare: spare.filter(survives) }));
 }
 
 /** Of two states with equal tables, one that has all the spare changes of the other can explain whatever the other can. */
-export function covers(one: State, other: State): boolean {
+export function subsumes(one: State, other: State): boolean {
   return other.spare.every((change) => one.spare.includes(change));
 }
 
 /** Explains one name after the other. Each step checks the earlier names again, so that the list shows one moment. */
-function applyList(state: State, bindings: Readonly<Record<string, Held>>): readonly State[] {
+function applyList(state: State, bindings: Readonly<Record<string, Binding>>): readonly State[] {
   const names = new Set([
     ...state.table.rows.keys(),
     ...Object.keys(bindings),
@@ -55,31 +61,34 @@ function explain(
   subject: Subject,
   step: (table: Table) => Table | undefined,
 ): readonly State[] {
-  const related = new Set(states.flatMap((state) => relatedTo(state, subject)));
-  const reached = related.size === 0 ? states : reachable(states, related);
+  const related = new Set(states.flatMap((state) => relatedChanges(state, subject)));
+  const reached = related.size === 0 ? states : reachableStates(states, related);
   return reached.flatMap((state) => {
     const table = step(state.table);
     return table ? [{ ...state, table }] : [];
   });
 }
 
-function reachable(states: readonly State[], changes: ReadonlySet<Unconfirmed>): readonly State[] {
+function reachableStates(
+  states: readonly State[],
+  changes: ReadonlySet<UnconfirmedChange>,
+): readonly State[] {
   const seen = new Map<string, readonly State[]>();
   const queue = [...states];
   for (const state of queue) {
     const key = keyOf(state.table);
-    const rivals = seen.get(key) ?? [];
-    if (rivals.some((rival) => covers(rival, state))) continue;
-    seen.set(key, [...rivals, state]);
+    const equivalents = seen.get(key) ?? [];
+    if (equivalents.some((other) => subsumes(other, state))) continue;
+    seen.set(key, [...equivalents, state]);
     for (const [at, change] of state.spare.entries()) {
-      const table = changes.has(change) && perform(state.table, change);
+      const table = changes.has(change) && applyChange(state.table, change);
       if (table) queue.push({ table, spare: state.spare.toSpliced(at, 1) });
     }
   }
   return [...seen.values()].flat();
 }
 
-function relatedTo({ table, spare }: State, subject: Subject): readonly Unconfirmed[] {
+function relatedChanges({ table, spare }: State, subject: Subject): readonly UnconfirmedChange[] {
   function footprint(each: Subject): readonly string[] {
     const addresses = namesOf(each).map((name) => table.rows.get(name)?.address);
     const all = [...namesOf(each), ...addresses, each.requested, each.held?.address];

@@ -6,7 +6,7 @@ import type { IpamAllocation } from '@hedgerow/node-agent';
 import type { Remote } from '../support/remote.ts';
 import { pick } from '../support/shuffled.ts';
 import { drawChange } from './changes.ts';
-import type { Answered, Completed, Unconfirmed } from './history.ts';
+import type { AnsweredCall, CompletedCall, UnconfirmedChange } from './history.ts';
 import type { Program, Request } from './program.ts';
 
 export const pool = 'vpn=10.8.0.0/28';
@@ -20,14 +20,14 @@ const callers: readonly (readonly Request['method'][])[] = [
 ];
 
 /** After these codes, a change may still take effect. */
-const unknownOutcomes = ['unconfirmed', 'stopped'];
+const unknownOutcomeCodes = ['unconfirmed', 'stopped'];
 /** After these codes, a change must never take effect. */
-const outages = ['not-ready', 'aborted', 'left'];
+const outageCodes = ['not-ready', 'aborted', 'left'];
 
 /** The history of a run. Its times are those of the test process. */
 export interface Recording {
-  readonly completed: (Completed & { readonly replica: string })[];
-  readonly unconfirmed: Unconfirmed[];
+  readonly completed: (CompletedCall & { readonly replica: string })[];
+  readonly unconfirmed: UnconfirmedChange[];
   /** Crashes, malformed answers, and refusals that no fault explains. */
   readonly problems: string[];
   /** While this is set, the random callers start no call. */
@@ -35,7 +35,7 @@ export interface Recording {
 }
 
 /** Makes one call and records it. Returns whether it succeeded. */
-export async function record(
+export async function callAndRecord(
   replica: string,
   remote: Remote<Program>,
   recording: Recording,
@@ -54,18 +54,18 @@ export async function record(
   }
   const { code } = result.error;
   const isChange = method !== 'lookup' && method !== 'list';
-  if (unknownOutcomes.includes(code)) {
+  if (unknownOutcomeCodes.includes(code)) {
     if (isChange) recording.unconfirmed.push({ ...request, method, start, abandoned: end });
-  } else if (isChange && conflictsOf(request).includes(code)) {
+  } else if (isChange && conflictCodes(request).includes(code)) {
     recording.completed.push({ ...request, method, refusal: code, start, end, replica });
-  } else if (!outages.includes(code)) {
+  } else if (!outageCodes.includes(code)) {
     recording.problems.push(`${replica}: ${method} ${name}: ${JSON.stringify(result.error)}`);
   }
   return false;
 }
 
 /** The refusals that other callers can cause. */
-function conflictsOf({ method, requested, value }: Request): readonly string[] {
+function conflictCodes({ method, requested, value }: Request): readonly string[] {
   if (method === 'release') return ['wrong-revision'];
   const taken = requested ? ['taken'] : [];
   if (method === 'update') return [...taken, 'unknown-name', 'name-taken', 'wrong-revision'];
@@ -83,7 +83,7 @@ export async function callAtRandom(
     try {
       while (!remote.wasKilled()) {
         if (!recording.isPaused)
-          await record(replica, remote, recording, drawRequest(methods, recording, random));
+          await callAndRecord(replica, remote, recording, drawRequest(methods, recording, random));
         await sleep(random.below(100));
       }
     } catch (error) {
@@ -108,7 +108,7 @@ function drawRequest(
 }
 
 /** Throws if the answer is wrong in any state, as when it lists a name twice. */
-function answerTo(request: Request, allocations: readonly IpamAllocation[]): Answered {
+function answerTo(request: Request, allocations: readonly IpamAllocation[]): AnsweredCall {
   const { method, newName = request.name } = request;
   const bindings = Object.fromEntries(
     allocations.map(({ name, address, value, revision }) => [name, { address, value, revision }]),

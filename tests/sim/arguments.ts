@@ -54,7 +54,7 @@ export function readArguments(args: readonly string[]): Arguments {
   const {
     checkpoints,
     faults,
-    for: lasts,
+    for: duration,
     hours,
     nodes = values['node-group'] ? '50' : '5',
     replay,
@@ -67,16 +67,16 @@ export function readArguments(args: readonly string[]): Arguments {
   return {
     ...flags,
     main: flags.main || flags.night,
-    seed: numberOf('seed', seed, 0),
-    nodes: numberOf('nodes', nodes, flags['node-group'] ? 2 : 1),
-    rounds: numberOf('rounds', rounds, 1),
-    hours: numberOf('hours', hours, 0),
-    steps: steps === undefined ? undefined : numberOf('steps', steps, 1),
-    faults: faults === undefined ? undefined : faultsOf(faults),
-    forMs: lasts === undefined ? 0 : durationOf('for', lasts),
-    shrinkMs: shrink === '0' ? 0 : durationOf('shrink', shrink),
-    checkpoints: checkpoints === undefined ? undefined : numberOf('checkpoints', checkpoints, 1),
-    script: replay === undefined ? undefined : scriptIn(replay),
+    seed: parseNumber('seed', seed, 0),
+    nodes: parseNumber('nodes', nodes, flags['node-group'] ? 2 : 1),
+    rounds: parseNumber('rounds', rounds, 1),
+    hours: parseNumber('hours', hours, 0),
+    steps: steps === undefined ? undefined : parseNumber('steps', steps, 1),
+    faults: faults === undefined ? undefined : parseFaults(faults),
+    forMs: duration === undefined ? 0 : parseDuration('for', duration),
+    shrinkMs: shrink === '0' ? 0 : parseDuration('shrink', shrink),
+    checkpoints: checkpoints === undefined ? undefined : parseNumber('checkpoints', checkpoints, 1),
+    script: replay === undefined ? undefined : readScript(replay),
   };
 }
 
@@ -121,14 +121,16 @@ function checkCombination(flags: readonly string[]): void {
   }
 }
 
-function numberOf(name: string, text: string, min: number): number {
-  const isPart = name === 'hours';
-  const shape = isPart ? /^\d*\.?\d+$/ : /^\d+$/;
-  if (shape.test(text) && Number(text) >= min) return Number(text);
-  throw new Error(`--${name} ${text}: write a ${isPart ? '' : 'whole '}number of at least ${min}`);
+function parseNumber(name: string, text: string, min: number): number {
+  const allowsFraction = name === 'hours';
+  const pattern = allowsFraction ? /^\d*\.?\d+$/ : /^\d+$/;
+  if (pattern.test(text) && Number(text) >= min) return Number(text);
+  throw new Error(
+    `--${name} ${text}: write a ${allowsFraction ? '' : 'whole '}number of at least ${min}`,
+  );
 }
 
-function faultsOf(text: string): Faults {
+function parseFaults(text: string): Faults {
   try {
     return checkFaults(JSON.parse(text) as Faults);
   } catch (error) {
@@ -137,14 +139,14 @@ function faultsOf(text: string): Faults {
   }
 }
 
-function durationOf(name: string, text: string): number {
+function parseDuration(name: string, text: string): number {
   const [, amount, unit] = /^(\d+)(s|m|h)$/.exec(text) ?? [];
-  const size = { s: 1_000, m: 60_000, h: 3_600_000 }[unit ?? ''];
-  if (size === undefined) throw new Error(`--${name} ${text}: write 30s, 10m or 2h`);
-  return Number(amount) * size;
+  const unitMs = { s: 1_000, m: 60_000, h: 3_600_000 }[unit ?? ''];
+  if (unitMs === undefined) throw new Error(`--${name} ${text}: write 30s, 10m or 2h`);
+  return Number(amount) * unitMs;
 }
 
-function scriptIn(path: string): Script {
+function readScript(path: string): Script {
   if (!existsSync(path))
     throw new Error(`--replay ${path}: no such file. A failing run writes one and prints its name`);
   const { script } = JSON.parse(readFileSync(path, 'utf8')) as { readonly script?: Script };

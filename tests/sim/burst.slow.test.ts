@@ -1,12 +1,15 @@
 // Many containers start at once on one node.
 import * as testing from '@hedgerow/core/testing';
 import { expect, it } from 'vitest';
-import { bursting, intercept, smallStage } from './mutants/bursting.ts';
-import { at, minute, wait } from './mutants/stage.ts';
+import { burstSituations, intercept, smallPoolCluster } from './mutants/bursting.ts';
+import { minute, nodeAt, wait } from './mutants/stage.ts';
 
-it.each(Object.entries(bursting))('a burst of ADDs keeps the invariants: %s', (_, situation) => {
-  expect(situation(testing)).toBeUndefined();
-});
+it.each(Object.entries(burstSituations))(
+  'a burst of ADDs keeps the invariants: %s',
+  (_, situation) => {
+    expect(situation(testing)).toBeUndefined();
+  },
+);
 
 /** The addresses of the small pool that containers can get. */
 const usable = 60;
@@ -16,7 +19,7 @@ function start({ containers }: testing.SimNode, count: number): void {
 }
 
 it.each([1, 2, 3])('three nodes serve bursts of ADDs from one small pool (seed %i)', (seed) => {
-  const cluster = smallStage(testing, seed);
+  const cluster = smallPoolCluster(testing, seed);
   const nodes = cluster.nodes.slice(-3);
   for (const node of nodes) start(node, 19);
   wait(cluster, minute);
@@ -31,8 +34,8 @@ it.each([
   ['grant', 7],
   ['ack', 7],
 ] as const)('a batch grant leaks nothing if, at the first %s, node %i crashes', (type, index) => {
-  const cluster = smallStage(testing);
-  const victim = at(cluster, index);
+  const cluster = smallPoolCluster(testing);
+  const victim = nodeAt(cluster, index);
   let [isBatch, hasCrashed] = [false, false];
   intercept(cluster, (message) => {
     isBatch ||= message.type === 'request' && message.batch !== undefined;
@@ -43,18 +46,18 @@ it.each([
     }
     return true;
   });
-  start(at(cluster, 7), 50);
+  start(nodeAt(cluster, 7), 50);
   wait(cluster, 10 * minute);
   expect(hasCrashed).toBe(true);
-  const { containers } = at(cluster, 7);
-  start(at(cluster, 7), usable - containers.running.length);
+  const { containers } = nodeAt(cluster, 7);
+  start(nodeAt(cluster, 7), usable - containers.running.length);
   wait(cluster, minute);
   expect(cluster.violation).toBeUndefined();
   expect(containers.running).toHaveLength(usable);
 });
 
 it.each([3, 5, 11])('bursts of ADDs leak nothing if one message in %i is lost', (period) => {
-  const cluster = smallStage(testing, period);
+  const cluster = smallPoolCluster(testing, period);
   const healedMs = cluster.nowMs + 10_000;
   let [messages, batched] = [0, 0];
   intercept(cluster, (message) => {
@@ -67,7 +70,7 @@ it.each([3, 5, 11])('bursts of ADDs leak nothing if one message in %i is lost', 
   for (const node of nodes) start(node, 25);
   wait(cluster, 10 * minute);
   expect(batched).toBeGreaterThan(0);
-  start(at(cluster, 7), usable - running());
+  start(nodeAt(cluster, 7), usable - running());
   wait(cluster, minute);
   expect(cluster.violation).toBeUndefined();
   expect(running()).toBe(usable);

@@ -1,14 +1,18 @@
 // Checkpoints with a Byzantine member, and for nodes that were offline. The same situations kill the checkpoint mutants.
 import * as testing from '@hedgerow/core/testing';
 import { expect, it } from 'vitest';
-import { catchingUp } from './mutants/catchingUp.ts';
-import { deciding } from './mutants/deciding.ts';
+import { catchUpSituations } from './mutants/catchingUp.ts';
+import { votingSituations } from './mutants/deciding.ts';
 import { acrossCheckpoints } from './mutants/keptByBase.ts';
 import { owedToRetired } from './mutants/owedToRetired.ts';
 
-it.each(Object.entries({ ...deciding, ...catchingUp, ...acrossCheckpoints, ...owedToRetired }))(
-  'checkpoints keep the invariants in the situation %s',
-  (_, play) => {
-    expect(play(testing)).toBe(undefined);
-  },
-);
+it.each(
+  Object.entries({
+    ...votingSituations,
+    ...catchUpSituations,
+    ...acrossCheckpoints,
+    ...owedToRetired,
+  }),
+)('checkpoints keep the invariants in the situation %s', (_, play) => {
+  expect(play(testing)).toBe(undefined);
+});

@@ -35,10 +35,10 @@ const values = argumentsOrExit();
 
 /** What a run of this seed has besides its script. */
 function optionsOf(seed: number): ClusterOptions {
-  const drawn = values.main ? mainMix(seed).options : {};
+  const mixOptions = values.main ? mainMix(seed).options : {};
   const { claims, checkpoints: entries } = values;
   return {
-    ...drawn,
+    ...mixOptions,
     ...(claims && { runDir: claimsRunDir }),
     ...(entries !== undefined && { checkpoints: { entries, everyMs: 10_000 } }),
   };
@@ -72,7 +72,7 @@ function replay(script: Script): number {
   const outcome = simulate(script, { ...optionsOf(script.seed), isTraced: true });
   const { lines } = outcome.cluster.history;
   print((values.trace ? lines : lines.slice(-60)).join('\n'), 0);
-  return verdict(outcome, '');
+  return reportOutcome(outcome, '');
 }
 
 function scriptOf(seed: number): Script {
@@ -97,24 +97,24 @@ function runSeeds(): number {
     coverage.merge(outcome.cluster.coverage);
     steps += outcome.steps;
     simulatedMs += outcome.simulatedMs;
-    if (outcome.violation !== undefined) return broken(outcome, seed);
+    if (outcome.violation !== undefined) return reportViolation(outcome, seed);
     const nowMs = Date.now();
     const isLast = nowMs >= untilMs;
     if (!isLast && nowMs - printedMs < 1_000) continue;
     printedMs = nowMs;
-    progress(seed, steps, nowMs - started, simulatedMs, coverage);
-    if (isLast) return first === seed ? verdict(outcome, commandOf(seed)) : 0;
+    printProgress(seed, steps, nowMs - started, simulatedMs, coverage);
+    if (isLast) return first === seed ? reportOutcome(outcome, rerunCommand(seed)) : 0;
   }
 }
 
-function progress(
+function printProgress(
   seed: number,
   steps: number,
   tookMs: number,
   simulatedMs: number,
-  seen: Coverage,
+  coverage: Coverage,
 ) {
-  const faults = [...seen.faults.values()].reduce((sum, count) => sum + count, 0);
+  const faults = [...coverage.faults.values()].reduce((sum, count) => sum + count, 0);
   const rate = Math.round(steps / Math.max(1, tookMs)) * 1_000;
   const hours = (simulatedMs / 3_600_000).toFixed(1);
   print(
@@ -123,7 +123,7 @@ function progress(
   );
 }
 
-function verdict(outcome: Outcome, command: string): number {
+function reportOutcome(outcome: Outcome, command: string): number {
   const { violation, hash, steps, simulatedMs, cluster } = outcome;
   const hours = (simulatedMs / 3_600_000).toFixed(2);
   print(`${steps} steps, ${hours} simulated hours, hash ${hash}`, 0);
@@ -136,22 +136,22 @@ function verdict(outcome: Outcome, command: string): number {
   );
 }
 
-function broken(outcome: Outcome, seed: number): number {
-  verdict(outcome, commandOf(seed));
+function reportViolation(outcome: Outcome, seed: number): number {
+  reportOutcome(outcome, rerunCommand(seed));
   if (values.shrinkMs === 0) return 1;
   const shouldContinue = shrinkTimer(values.shrinkMs, (line) => print(line, 0));
-  const short = shrink(outcome.listed, optionsOf(seed), { shouldContinue });
-  if (short === undefined)
+  const shrunk = shrink(outcome.listed, optionsOf(seed), { shouldContinue });
+  if (shrunk === undefined)
     return print('the recorded events do not reproduce the failure: please report it', 2);
   const path = `hedgerow-sim-${seed}.json`;
-  writeFileSync(path, `${JSON.stringify(short, undefined, 1)}\n`);
+  writeFileSync(path, `${JSON.stringify(shrunk, undefined, 1)}\n`);
   return print(
-    `shortened to ${short.events} events in ${short.runs} runs: npm run sim -- --replay ${path}${flags()}`,
+    `shortened to ${shrunk.events} events in ${shrunk.runs} runs: npm run sim -- --replay ${path}${flags()}`,
     1,
   );
 }
 
-function commandOf(seed: number): string {
+function rerunCommand(seed: number): string {
   const faults = values.faults === undefined ? '' : ` --faults '${JSON.stringify(values.faults)}'`;
   const steps = values.steps === undefined ? '' : ` --steps ${values.steps}`;
   const size = values.main ? '' : ` --nodes ${values.nodes} --hours ${values.hours}`;

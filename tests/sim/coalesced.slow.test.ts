@@ -2,7 +2,7 @@
 import * as testing from '@hedgerow/core/testing';
 import { expect, it } from 'vitest';
 import { countPieces, Turnover } from '../../bench/churn/turnover.ts';
-import { fragments } from './mutants/fragments.ts';
+import { fragmentSituations } from './mutants/fragments.ts';
 
 /** Pieces per prefix after 16 replacements, once the last hold-down has ended. */
 function ratioAt(level: number): number {
@@ -18,6 +18,6 @@ it('only with coalescing does the ownership view stay within two pieces per pref
   expect(ratioAt(0)).toBeGreaterThan(2);
 });
 
-it.each(Object.entries(fragments))('coalescing keeps the invariants: %s', (_, play) => {
+it.each(Object.entries(fragmentSituations))('coalescing keeps the invariants: %s', (_, play) => {
   expect(play(testing)).toBe(undefined);
 });

@@ -3,7 +3,7 @@ import * as testing from '@hedgerow/core/testing';
 import { expect, it } from 'vitest';
 import { managerOf } from '../../packages/node-agent/src/testing/drains/manager.ts';
 import { sample } from '../support/sample.ts';
-import { guardiansOf } from './mutants/draining.ts';
+import { guardianNames } from './mutants/draining.ts';
 import { minute, wait } from './mutants/stage.ts';
 
 const seeds = Array.from({ length: 40 }, (_, seed) => seed);
@@ -29,7 +29,7 @@ function cordonedCluster(seed: number) {
 
 it.each(sample(seeds, 15))('the loss of any one machine stops no other (seed %i)', (seed) => {
   const { cluster, staying, cordoned, draw } = cordonedCluster(seed);
-  for (const node of cluster.nodes) expect(guardiansOf(node).split(' ')).toHaveLength(3);
+  for (const node of cluster.nodes) expect(guardianNames(node).split(' ')).toHaveLength(3);
   for (const node of draw(seed % 2 === 0 ? staying : cordoned)) testing.bury(node, 'die');
   wait(cluster, minute);
   const running = [...staying, ...cordoned];

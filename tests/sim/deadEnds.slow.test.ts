@@ -5,10 +5,10 @@ import { remediesOf } from '@hedgerow/core/internal/recovery';
 import * as testing from '@hedgerow/core/testing';
 import { describe, expect, it } from 'vitest';
 import { sample } from '../support/sample.ts';
-import { forget, separate } from './forgets.ts';
+import { cutLink, forget } from './forgets.ts';
 import { deadEnds } from './mutants/deadEnds.ts';
-import { at, minute } from './mutants/stage.ts';
-import { clusterOf, die, reclaimMs } from './playedCluster.ts';
+import { minute, nodeAt } from './mutants/stage.ts';
+import { die, reclaimMs, startCluster } from './playedCluster.ts';
 
 /** The plan of a node, as `action member...` for each step. */
 function planOf({ state, replica, clock, cluster }: testing.SimNode): readonly string[] {
@@ -42,26 +42,26 @@ function forwarderFor(owner: testing.SimNode): testing.SimNode {
 
 describe('the recovery steps', () => {
   it('propose to forget a dead member only after the reclaim delay', () => {
-    const cluster = clusterOf(1, 5);
+    const cluster = startCluster(1, 5);
     expect(cluster.nodes.flatMap(planOf)).toEqual([]);
-    die(at(cluster, 4));
+    die(nodeAt(cluster, 4));
     cluster.runUntil(cluster.nowMs + reclaimMs - minute);
-    expect(planOf(at(cluster, 0))).toEqual([]);
+    expect(planOf(nodeAt(cluster, 0))).toEqual([]);
     cluster.runUntil(cluster.nowMs + 2 * minute);
-    expect(planOf(at(cluster, 0))).toEqual(['reconnect node-4', 'forget node-4']);
+    expect(planOf(nodeAt(cluster, 0))).toEqual(['reconnect node-4', 'forget node-4']);
   });
 
   it('propose a force-forget only after three heartbeats without a quorum', () => {
-    const cluster = clusterOf(2, 5);
+    const cluster = startCluster(2, 5);
     for (const node of cluster.nodes.slice(3)) die(node);
     cluster.runUntil(cluster.nowMs + 15_000);
-    expect(planOf(at(cluster, 0))).toEqual([
+    expect(planOf(nodeAt(cluster, 0))).toEqual([
       'check-others node-3 node-4',
       'reconnect node-3 node-4',
     ]);
     cluster.runUntil(cluster.nowMs + 61_000);
-    expect(lastStepOf(at(cluster, 0))).toMatch(/force-forget .* hold-down .* pinned blocks/);
-    expect(planOf(at(cluster, 0))).toEqual([
+    expect(lastStepOf(nodeAt(cluster, 0))).toMatch(/force-forget .* hold-down .* pinned blocks/);
+    expect(planOf(nodeAt(cluster, 0))).toEqual([
       'check-others node-3 node-4',
       'reconnect node-3 node-4',
       'force-forget node-3 node-4',
@@ -69,10 +69,10 @@ describe('the recovery steps', () => {
   });
 
   it('propose no force-forget after guardians refused to forget a member that they reach', () => {
-    const cluster = clusterOf(3, 8);
-    const victim = at(cluster, 2);
+    const cluster = startCluster(3, 8);
+    const victim = nodeAt(cluster, 2);
     const operator = forwarderFor(victim);
-    separate(cluster, operator, victim);
+    cutLink(cluster, operator, victim);
     forget(operator, victim, false);
     cluster.runUntil(cluster.nowMs + minute);
     expect(operator.forgotten[0]?.message).toContain('is still running');
@@ -81,8 +81,8 @@ describe('the recovery steps', () => {
   });
 
   it('propose a plain forget again once the guardians that it lacked are back', () => {
-    const cluster = clusterOf(3, 8);
-    const dead = at(cluster, 3);
+    const cluster = startCluster(3, 8);
+    const dead = nodeAt(cluster, 3);
     const operator = forwarderFor(dead);
     const away = guardiansOf(dead)
       .filter((each) => each !== dead)
@@ -100,17 +100,17 @@ describe('the recovery steps', () => {
   });
 
   it('start with a check of the others on a node that was forgotten while cut off', () => {
-    const cluster = clusterOf(3, 3);
-    cluster.links.divide(new Set([at(cluster, 2)]));
+    const cluster = startCluster(3, 3);
+    cluster.links.divide(new Set([nodeAt(cluster, 2)]));
     cluster.runUntil(cluster.nowMs + 2 * minute);
-    forget(at(cluster, 0), at(cluster, 2), false);
+    forget(nodeAt(cluster, 0), nodeAt(cluster, 2), false);
     cluster.runUntil(cluster.nowMs + minute);
-    expect(at(cluster, 0).forgotten).toMatchObject([{ outcome: 'done' }]);
-    expect(planOf(at(cluster, 2))[0]).toBe('check-others node-0 node-1');
+    expect(nodeAt(cluster, 0).forgotten).toMatchObject([{ outcome: 'done' }]);
+    expect(planOf(nodeAt(cluster, 2))[0]).toBe('check-others node-0 node-1');
   });
 
   it('remove no member in a partition, where the operator cannot confirm that it is off', () => {
-    const cluster = clusterOf(3, 5);
+    const cluster = startCluster(3, 5);
     cluster.links.divide(new Set(cluster.nodes.slice(3)));
     testing.followAdvice(cluster);
     expect(cluster.violation?.invariant).toBe('L5');

@@ -1,17 +1,17 @@
 // Scripted cases of members that are dead or presumed dead. Random runs reach them only by chance.
 import { type Cluster, type SimNode, tellForget } from '@hedgerow/core/testing';
 import { describe, expect, it } from 'vitest';
-import { at, minute } from './mutants/stage.ts';
+import { minute, nodeAt } from './mutants/stage.ts';
 import {
-  clusterOf,
+  countReserve,
   die,
-  endWell,
   expectEmptyEstate,
   hour,
   reclaimMs,
-  reserveOf,
   runUntil,
-  spread,
+  settleAndCheck,
+  spreadOverZones,
+  startCluster,
 } from './playedCluster.ts';
 
 /** Cuts all links between a node and the others. */
@@ -57,23 +57,23 @@ function keeps({ disk }: SimNode, { member }: SimNode): boolean {
 describe('a dead member', () => {
   it('is forgotten safely when two nodes forget it at the same time', () => {
     for (let seed = 1; seed <= 6; seed += 1) {
-      const cluster = clusterOf(seed, 5);
-      const dead = at(cluster, 2);
+      const cluster = startCluster(seed, 5);
+      const dead = nodeAt(cluster, 2);
       die(dead);
       cluster.runUntil(cluster.nowMs + 5_000);
       for (const index of [0, 3]) {
-        tellForget(at(cluster, index), dead.member, true);
+        tellForget(nodeAt(cluster, index), dead.member, true);
       }
       cluster.tried.add('forget');
-      endWell(cluster);
+      settleAndCheck(cluster);
       expectEmptyEstate(dead);
     }
   });
 
   it('is forgotten although its heir crashes after the seal', () => {
     for (let seed = 1; seed <= 6; seed += 1) {
-      const cluster = clusterOf(seed, 7);
-      const [heir, dead] = [at(cluster, 0), at(cluster, 4)];
+      const cluster = startCluster(seed, 7);
+      const [heir, dead] = [nodeAt(cluster, 0), nodeAt(cluster, 4)];
       die(dead);
       cluster.runUntil(cluster.nowMs + 5_000);
       tellForget(heir, dead.member, true);
@@ -83,28 +83,28 @@ describe('a dead member', () => {
       heir.crash('test', true);
       cluster.runUntil(cluster.nowMs + 5 * minute);
       heir.start();
-      endWell(cluster);
+      settleAndCheck(cluster);
       expectEmptyEstate(dead);
     }
   });
 
   it('can restart safely during or just after the reclaim of its reserve', () => {
     for (let seed = 1; seed <= 6; seed += 1) {
-      const cluster = clusterOf(seed, 5);
-      const owner = at(cluster, 1);
+      const cluster = startCluster(seed, 5);
+      const owner = nodeAt(cluster, 1);
       owner.crash('test', false);
-      runUntil(cluster, () => reserveOf(owner) === 0, 3 * reclaimMs);
+      runUntil(cluster, () => countReserve(owner) === 0, 3 * reclaimMs);
       if (seed % 2 === 0) cluster.runUntil(cluster.nowMs + seed * 1_000);
       owner.start();
-      endWell(cluster);
+      settleAndCheck(cluster);
     }
   });
 
   it('has its reserve and pending grant recovered, although a guardian leaves or dies meanwhile', () => {
     let played = 0;
     for (let seed = 1; seed <= 12; seed += 1) {
-      const cluster = clusterOf(seed, 8);
-      const recipient = at(cluster, 2);
+      const cluster = startCluster(seed, 8);
+      const recipient = nodeAt(cluster, 2);
       const donor = untilGiven(cluster, recipient);
       cutOff(cluster, recipient);
       die(donor);
@@ -122,8 +122,8 @@ describe('a dead member', () => {
       played += 1;
       if (seed % 2 === 0) guardian.take({ type: 'leave' });
       else die(guardian);
-      endWell(cluster);
-      expect(reserveOf(donor)).toBe(0);
+      settleAndCheck(cluster);
+      expect(countReserve(donor)).toBe(0);
       expect(cluster.registers.of(donor.member).flatMap(({ outbox }) => outbox)).toEqual([]);
     }
     expect(played).toBeGreaterThanOrEqual(6);
@@ -132,9 +132,9 @@ describe('a dead member', () => {
   it('loses no space if the recipient of its grant dies too, at any stage of the transfer', () => {
     for (let seed = 1; seed <= 8; seed += 1) {
       // Two guardians may be among the dead, which only a register with six survives.
-      const cluster = clusterOf(seed, 9);
-      spread(cluster);
-      const recipient = at(cluster, 2);
+      const cluster = startCluster(seed, 9);
+      spreadOverZones(cluster);
+      const recipient = nodeAt(cluster, 2);
       const donor = untilGiven(cluster, recipient);
       cluster.runUntil(cluster.nowMs + 1_000, cluster.steps + 3 * seed);
       die(recipient);
@@ -145,15 +145,15 @@ describe('a dead member', () => {
         tellForget(operator, dead.member, true);
       }
       cluster.tried.add('forget');
-      endWell(cluster);
+      settleAndCheck(cluster);
       expectEmptyEstate(donor);
       expectEmptyEstate(recipient);
     }
   });
 
   it('has its reserve reclaimed only by a node whose own register has a quorum', () => {
-    const cluster = clusterOf(4, 10);
-    const stuck = at(cluster, 1);
+    const cluster = startCluster(4, 10);
+    const stuck = nodeAt(cluster, 1);
     const lost = stuck.state?.register.proposing?.proposer.set.members.slice(0, 3) ?? [];
     const dead = cluster.nodes.filter(({ member }) => lost.some((each) => each.member === member));
     for (const node of dead) die(node);
@@ -162,20 +162,20 @@ describe('a dead member', () => {
       cluster.registers.of(member).flatMap(({ outbox }) => outbox.map(({ to }) => to)),
     );
     expect(onTheirWay).not.toContain(stuck.member);
-    expect(dead.map(reserveOf)).toContain(0);
+    expect(dead.map(countReserve)).toContain(0);
   });
 });
 
 it('a member that is forgotten during a partition keeps running, and quarantines itself afterwards', () => {
-  const cluster = clusterOf(5, 6);
-  const victim = at(cluster, 2);
+  const cluster = startCluster(5, 6);
+  const victim = nodeAt(cluster, 2);
   cutOff(cluster, victim);
   for (const node of cluster.nodes) {
     if (node !== victim) cluster.links.disconnect(victim, node);
   }
   cluster.tried.add('partition');
   cluster.runUntil(cluster.nowMs + 5_000);
-  tellForget(at(cluster, 0), victim.member, false);
+  tellForget(nodeAt(cluster, 0), victim.member, false);
   cluster.tried.add('forget');
   const isSealed = (): boolean => cluster.registers.of(victim.member)[0]?.sealed === true;
   runUntil(cluster, isSealed, minute);
@@ -188,7 +188,7 @@ it('a member that is forgotten during a partition keeps running, and quarantines
 });
 
 it('no space leaks when one node is replaced every day for a week', () => {
-  const cluster = clusterOf(8, 5);
+  const cluster = startCluster(8, 5);
   for (let day = 1; day <= 7; day += 1) {
     cluster.runUntil(day * 24 * hour);
     const oldest = cluster.nodes.find(({ isDead }) => !isDead) as SimNode;
@@ -200,7 +200,7 @@ it('no space leaks when one node is replaced every day for a week', () => {
     tellForget(operator, oldest.member, true);
     cluster.tried.add('forget');
   }
-  endWell(cluster);
+  settleAndCheck(cluster);
   for (const node of cluster.nodes) if (node.isDead) expectEmptyEstate(node);
 });
 
@@ -209,7 +209,7 @@ function loseThird(third: number): number {
   const pools = [
     { name: 'default', prefix: '10.32.0.0/16', blockLength: 26, subnet: 'pool' as const },
   ];
-  const cluster = clusterOf(9, 30, { pools });
+  const cluster = startCluster(9, 30, { pools });
   cluster.runUntil(5 * minute);
   const dead = cluster.nodes.filter(({ index }) => index % 3 === third);
   const aliveOf = (member: string): readonly string[] => {
@@ -223,7 +223,7 @@ function loseThird(third: number): number {
   });
   for (const node of dead) die(node);
   cluster.runUntil(cluster.nowMs + 3 * reclaimMs);
-  for (const node of canDecide) expect(reserveOf(node)).toBe(0);
+  for (const node of canDecide) expect(countReserve(node)).toBe(0);
   expect(cluster.violation).toBe(undefined);
   return canDecide.length;
 }

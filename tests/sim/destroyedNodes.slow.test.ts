@@ -3,7 +3,7 @@ import { allCheckers, bury, Cluster, Random, type SimNode } from '@hedgerow/core
 import { expect, it } from 'vitest';
 import { managerOf } from '../../packages/node-agent/src/testing/drains/manager.ts';
 import { sample } from '../support/sample.ts';
-import { at, minute, separate, wait } from './mutants/stage.ts';
+import { cutLink, minute, nodeAt, wait } from './mutants/stage.ts';
 
 /** A settled cluster with a container on each node. */
 function busyCluster(seed: number, size: number): Cluster {
@@ -43,10 +43,10 @@ it('force-forgets a destroyed majority', () => {
 
 it('spares a running node that is cut off while another is destroyed', () => {
   const cluster = busyCluster(1, 3);
-  separate(cluster, at(cluster, 0), at(cluster, 1));
-  destroy(at(cluster, 2));
+  cutLink(cluster, nodeAt(cluster, 0), nodeAt(cluster, 1));
+  destroy(nodeAt(cluster, 2));
   wait(cluster, 10 * minute);
-  expect(at(cluster, 0).replica?.registers.isGone(at(cluster, 1).member)).toBe(false);
+  expect(nodeAt(cluster, 0).replica?.registers.isGone(nodeAt(cluster, 1).member)).toBe(false);
   expect(cluster.violation).toBeUndefined();
 });
 

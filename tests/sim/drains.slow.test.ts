@@ -11,15 +11,15 @@ import {
 import {
   cordoned,
   deletedWhileRunning,
-  drainable,
+  drainCluster,
   drainedInCooldown,
   forgedDrain,
-  guardiansOf,
+  guardianNames,
+  holdingUses,
   scaledToOne,
   successorDies,
-  usesOf,
 } from './mutants/draining.ts';
-import { at, minute, wait } from './mutants/stage.ts';
+import { minute, nodeAt, wait } from './mutants/stage.ts';
 import { upgradeNodeGroup } from './nodeGroup/upgrade.ts';
 import { die } from './playedCluster.ts';
 
@@ -48,17 +48,17 @@ it.each([
 });
 
 it('a draining node stays a guardian in a cluster of three', () => {
-  const cluster = drainable(testing, 3);
-  managerOf(cluster).drain(at(cluster, 2));
+  const cluster = drainCluster(testing, 3);
+  managerOf(cluster).drain(nodeAt(cluster, 2));
   wait(cluster, minute);
-  expect(cluster.nodes.map(guardiansOf)).toEqual(Array(3).fill('n0 n1 n2'));
+  expect(cluster.nodes.map(guardianNames)).toEqual(Array(3).fill('n0 n1 n2'));
 });
 
 it('a draining node unpins a block once it is empty, and pins one again after the drain', () => {
-  const cluster = drainable(testing, 4, { offlineBlocks: 1, pinsBlocks: true });
-  const node = at(cluster, 3);
+  const cluster = drainCluster(testing, 4, { offlineBlocks: 1, pinsBlocks: true });
+  const node = nodeAt(cluster, 3);
   const pins = () =>
-    at(cluster, 0)
+    nodeAt(cluster, 0)
       .replica?.pins?.inForce()
       .find(({ member }) => member === node.member)?.blocks ?? [];
   node.containers.add();
@@ -68,7 +68,7 @@ it('a draining node unpins a block once it is empty, and pins one again after th
   expect(pins()).toHaveLength(1);
   node.containers.del(0);
   wait(cluster, 2_000);
-  expect([pins(), usesOf(node)]).toEqual([[], '']);
+  expect([pins(), holdingUses(node)]).toEqual([[], '']);
   managerOf(cluster).restore(node);
   wait(cluster, minute);
   expect(node.disk.offline?.pinned).toHaveLength(1);
@@ -76,19 +76,19 @@ it('a draining node unpins a block once it is empty, and pins one again after th
 });
 
 it("a draining node grants a zone's space only within that zone", () => {
-  const cluster = drainable(testing, 4, { zones: 2, pools: [{ ...pool, zone: ['zone-1'] }] });
-  managerOf(cluster).drain(at(cluster, 1));
+  const cluster = drainCluster(testing, 4, { zones: 2, pools: [{ ...pool, zone: ['zone-1'] }] });
+  managerOf(cluster).drain(nodeAt(cluster, 1));
   wait(cluster, 2_000);
-  expect(cluster.nodes.map(usesOf)).toEqual(['', '', '', 'committed reserve']);
-  managerOf(cluster).drain(at(cluster, 3));
+  expect(cluster.nodes.map(holdingUses)).toEqual(['', '', '', 'committed reserve']);
+  managerOf(cluster).drain(nodeAt(cluster, 3));
   wait(cluster, 2_000);
-  expect(cluster.nodes.map(usesOf)).toEqual(['', '', '', 'reserve']);
+  expect(cluster.nodes.map(holdingUses)).toEqual(['', '', '', 'reserve']);
 });
 
 it('a sticky address follows its name at once, after the drained machine is off', () => {
   const sticky = { ...pool, prefix: '10.96.0.0/27', blockLength: 32, stickyMs: 60 * minute };
-  const cluster = drainable(testing, 4, { pools: [sticky], checkers: testing.allCheckers });
-  const [node, next] = [at(cluster, 3), at(cluster, 1)];
+  const cluster = drainCluster(testing, 4, { pools: [sticky], checkers: testing.allCheckers });
+  const [node, next] = [nodeAt(cluster, 3), nodeAt(cluster, 1)];
   node.containers.add('db-0');
   wait(cluster, 6_000);
   const addresses = node.containers.running.flatMap((each) => each.addresses);
@@ -104,42 +104,42 @@ it('a sticky address follows its name at once, after the drained machine is off'
 });
 
 it('a hold-down passes to the next heir when a drained heir is forgotten', () => {
-  const cluster = drainable(testing, 5);
-  die(at(cluster, 4));
+  const cluster = drainCluster(testing, 5);
+  die(nodeAt(cluster, 4));
   wait(cluster, 5_000);
-  testing.tellForget(at(cluster, 3), at(cluster, 4).member, false);
+  testing.tellForget(nodeAt(cluster, 3), nodeAt(cluster, 4).member, false);
   cluster.tried.add('forget');
   wait(cluster, minute);
-  managerOf(cluster).drain(at(cluster, 3));
+  managerOf(cluster).drain(nodeAt(cluster, 3));
   wait(cluster, 2_000);
-  expect(usesOf(at(cluster, 3))).toBe('resting');
-  die(at(cluster, 3));
-  managerOf(cluster).delete(at(cluster, 3));
+  expect(holdingUses(nodeAt(cluster, 3))).toBe('resting');
+  die(nodeAt(cluster, 3));
+  managerOf(cluster).delete(nodeAt(cluster, 3));
   wait(cluster, 5 * minute);
-  expect(cluster.nodes.slice(0, 3).map(usesOf).join()).toContain('resting');
+  expect(cluster.nodes.slice(0, 3).map(holdingUses).join()).toContain('resting');
   expect(cluster.violation).toBe(undefined);
 });
 
 it.each([true, false])(
   'force-forget ends a hold-down only if allDestroyed (%s)',
   (allDestroyed) => {
-    const cluster = drainable(testing, 4);
-    const [last, heir] = [at(cluster, 0), at(cluster, 2)];
+    const cluster = drainCluster(testing, 4);
+    const [last, heir] = [nodeAt(cluster, 0), nodeAt(cluster, 2)];
     cluster.tried.add('forget').add('forgetUnsafe');
-    die(at(cluster, 3));
+    die(nodeAt(cluster, 3));
     wait(cluster, 5_000);
-    testing.tellForget(heir, at(cluster, 3).member, true);
+    testing.tellForget(heir, nodeAt(cluster, 3).member, true);
     wait(cluster, 5_000);
     const orderFor = (node: testing.SimNode) => {
       die(node);
       cluster.givenUp.members.add(node.member);
       return cluster.replicas.giveUp(node.member, last.member);
     };
-    const orders = [orderFor(heir), orderFor(at(cluster, 1))] as const;
+    const orders = [orderFor(heir), orderFor(nodeAt(cluster, 1))] as const;
     wait(cluster, 5 * minute);
     last.take({ type: 'giveUp', orders, now: true, allDestroyed });
     wait(cluster, minute);
     expect(last.replica?.present.size).toBe(1);
-    expect(usesOf(last).includes('resting')).toBe(!allDestroyed);
+    expect(holdingUses(last).includes('resting')).toBe(!allDestroyed);
   },
 );

@@ -14,18 +14,18 @@ export const reclaimMs = 10 * minute;
 export const forgetRestMs = 5 * minute;
 export const tuning = { heartbeatMs: 10_000, reclaimMs, forgetRestMs, reserveBlocks: 1 };
 
-export function clusterOf(seed: number, size: number, options: ClusterOptions = {}): Cluster {
+export function startCluster(seed: number, size: number, options: ClusterOptions = {}): Cluster {
   const cluster = new Cluster(seed, size, { checkers: allCheckers, tuning, ...options });
   cluster.runUntil(2 * minute);
   return cluster;
 }
 
-export function at(cluster: Cluster, index: number): SimNode {
+export function nodeAt(cluster: Cluster, index: number): SimNode {
   return cluster.nodes[index] as SimNode;
 }
 
 /** Only the link between these two is cut, and both notice. */
-export function separate({ links }: Cluster, one: SimNode, other: SimNode): void {
+export function cutLink({ links }: Cluster, one: SimNode, other: SimNode): void {
   links.cut(one, other);
   links.cut(other, one);
   links.disconnect(one, other);
@@ -36,10 +36,10 @@ export function die(node: SimNode): void {
   node.cluster.tried.add('die');
 }
 
-export function forget(by: SimNode, target: SimNode, now: boolean): void {
-  by.forgotten.length = 0;
-  tellForget(by, target.member, now);
-  by.cluster.tried.add('forget');
+export function forget(operator: SimNode, target: SimNode, now: boolean): void {
+  operator.forgotten.length = 0;
+  tellForget(operator, target.member, now);
+  operator.cluster.tried.add('forget');
 }
 
 /** Who has what a member had that was forgotten by the word typed here: this node, or a guardian that was asked to do it. */
@@ -53,19 +53,19 @@ export function isSealed({ cluster, member }: SimNode): boolean {
   return cluster.registers.of(member).some(({ sealed }) => sealed === true);
 }
 
-export function committedOf({ disk }: SimNode): readonly string[] {
+export function committedPrefixes({ disk }: SimNode): readonly string[] {
   const { holdings } = disk.register.estate;
   return holdings.filter(({ use }) => use === 'committed').map(({ prefix }) => prefix);
 }
 
 /** How a node holds each of these blocks; '' where it does not. */
-export function usesOf({ disk }: SimNode, blocks: readonly string[]): readonly string[] {
+export function blockUses({ disk }: SimNode, blocks: readonly string[]): readonly string[] {
   const { holdings } = disk.register.estate;
   return blocks.map((block) => holdings.find(({ prefix }) => prefix === block)?.use ?? '');
 }
 
 /** The owner writes to its register: it opens one more block. */
-export function write(owner: SimNode): void {
+export function triggerWrite(owner: SimNode): void {
   owner.take({ type: 'wanted', pool: 'default' });
   owner.cluster.runUntil(owner.cluster.nowMs + minute);
 }

@@ -4,20 +4,20 @@ import { forgetRefusalText } from '@hedgerow/core/internal/diagnostics';
 import type { SimNode } from '@hedgerow/core/testing';
 import { describe, expect, it } from 'vitest';
 import {
-  at,
-  clusterOf,
-  committedOf,
+  blockUses,
+  committedPrefixes,
+  cutLink,
   die,
   forget,
   forgetRestMs,
   heirOf,
   isSealed,
   minute,
+  nodeAt,
   reclaimMs,
-  separate,
+  startCluster,
+  triggerWrite,
   tuning,
-  usesOf,
-  write,
 } from './forgets.ts';
 
 describe("a member that the operator's node cannot reach", () => {
@@ -25,9 +25,9 @@ describe("a member that the operator's node cannot reach", () => {
 
   it.each(cases)('is not forgotten while guardians reach it, seed $seed', ({ seed, now }) => {
     // Among five, every node is a guardian of every other, so the operator's node would itself vote for the seal.
-    const cluster = clusterOf(seed, seed % 3 === 0 ? 8 : 5);
-    const [operator, victim] = [at(cluster, 0), at(cluster, 2)];
-    separate(cluster, operator, victim);
+    const cluster = startCluster(seed, seed % 3 === 0 ? 8 : 5);
+    const [operator, victim] = [nodeAt(cluster, 0), nodeAt(cluster, 2)];
+    cutLink(cluster, operator, victim);
     cluster.runUntil(cluster.nowMs + 5_000);
     forget(operator, victim, now);
     cluster.runUntil(cluster.nowMs + minute);
@@ -42,7 +42,7 @@ describe("a member that the operator's node cannot reach", () => {
       forgetRefusalText('still-running', { member: victim.member, seenBy: hearing.sort() }),
     );
     // No guardian has accepted a seal that the owner's next write could complete.
-    write(victim);
+    triggerWrite(victim);
     expect(isSealed(victim)).toBe(false);
     expect(victim.state?.quarantined).toBe(false);
     expect(victim.alarms).toEqual([]);
@@ -55,14 +55,14 @@ describe("a member that the operator's node cannot reach", () => {
   it.each([1, 2, 3])(
     'is not forgotten if the only guardian that reaches it is slow to answer, seed %i',
     (seed) => {
-      const cluster = clusterOf(seed, 5);
-      const [operator, victim] = [at(cluster, 0), at(cluster, 2)];
+      const cluster = startCluster(seed, 5);
+      const [operator, victim] = [nodeAt(cluster, 0), nodeAt(cluster, 2)];
       const hearer = cluster.nodes.find((node) => {
         const set = victim.state?.register.proposing?.proposer.set.members ?? [];
         return node !== operator && set.some(({ member }) => member === node.member);
       }) as SimNode;
       for (const node of cluster.nodes)
-        if (node !== victim && node !== hearer) separate(cluster, node, victim);
+        if (node !== victim && node !== hearer) cutLink(cluster, node, victim);
       cluster.runUntil(cluster.nowMs + 5 * minute);
       // Less than the three heartbeats after which it would count as hanging.
       hearer.pausedUntilMs = cluster.nowMs + 20_000;
@@ -77,12 +77,12 @@ describe("a member that the operator's node cannot reach", () => {
     'is not forgotten while a cluster of %i reconnects after losing all its links',
     (size) => {
       for (let seed = 1; seed <= 10; seed += 1) {
-        const cluster = clusterOf(seed, size);
-        const [operator, victim] = [at(cluster, 0), at(cluster, 2)];
+        const cluster = startCluster(seed, size);
+        const [operator, victim] = [nodeAt(cluster, 0), nodeAt(cluster, 2)];
         const pairs = cluster.nodes.flatMap((one, index) =>
           cluster.nodes.slice(index + 1).map((other) => [one, other] as const),
         );
-        for (const [one, other] of pairs) separate(cluster, one, other);
+        for (const [one, other] of pairs) cutLink(cluster, one, other);
         cluster.runUntil(cluster.nowMs + minute);
         forget(operator, victim, true);
         cluster.runUntil(cluster.nowMs + 5_000 + seed * 500);
@@ -98,9 +98,9 @@ describe("a member that the operator's node cannot reach", () => {
   );
 
   it('can be forgotten seconds after its process has died', () => {
-    const cluster = clusterOf(7, 5);
-    const [operator, victim] = [at(cluster, 0), at(cluster, 2)];
-    separate(cluster, operator, victim);
+    const cluster = startCluster(7, 5);
+    const [operator, victim] = [nodeAt(cluster, 0), nodeAt(cluster, 2)];
+    cutLink(cluster, operator, victim);
     cluster.runUntil(cluster.nowMs + minute);
     victim.crash('kill -9', false);
     cluster.runUntil(cluster.nowMs + 4_000);
@@ -112,7 +112,7 @@ describe("a member that the operator's node cannot reach", () => {
 });
 
 it("another guardian becomes the heir if the operator's node has lost its own quorum", () => {
-  const cluster = clusterOf(1, 12);
+  const cluster = startCluster(1, 12);
   const keepersOf = ({ state }: SimNode): readonly SimNode[] =>
     (state?.register.proposing?.proposer.set.members ?? []).flatMap(({ member }) =>
       cluster.nodesOf(member),
@@ -143,17 +143,17 @@ function heardByOthers(seed: number): {
   victim: SimNode;
   blocks: readonly string[];
 } {
-  const cluster = clusterOf(seed, 6);
-  const [typed, victim] = [at(cluster, 0), at(cluster, 2)];
+  const cluster = startCluster(seed, 6);
+  const [typed, victim] = [nodeAt(cluster, 0), nodeAt(cluster, 2)];
   const others = cluster.nodes.filter((node) => node !== victim);
-  for (const node of others) separate(cluster, node, victim);
+  for (const node of others) cutLink(cluster, node, victim);
   cluster.runUntil(cluster.nowMs + 5_000);
-  const blocks = committedOf(victim);
+  const blocks = committedPrefixes(victim);
   expect(blocks).not.toEqual([]);
   forget(typed, victim, false);
   cluster.runUntil(cluster.nowMs + minute);
   const heir = heirOf(typed);
-  expect(usesOf(heir, blocks)).toEqual(blocks.map(() => 'resting'));
+  expect(blockUses(heir, blocks)).toEqual(blocks.map(() => 'resting'));
   for (const node of others.filter((each) => each !== heir)) {
     cluster.links.mend(node, victim);
     cluster.links.mend(victim, node);
@@ -167,26 +167,26 @@ it.each([1, 2, 3])(
     const { heir, victim, blocks } = heardByOthers(seed);
     heir.cluster.runUntil(heir.cluster.nowMs + 4 * forgetRestMs);
     expect(heir.state?.peers.get(victim.member)?.connected).toBe(false);
-    expect(usesOf(heir, blocks)).toEqual(blocks.map(() => 'resting'));
+    expect(blockUses(heir, blocks)).toEqual(blocks.map(() => 'resting'));
     die(victim);
     heir.cluster.runUntil(heir.cluster.nowMs + forgetRestMs);
-    expect(usesOf(heir, blocks)).not.toContain('resting');
+    expect(blockUses(heir, blocks)).not.toContain('resting');
     expect(heir.cluster.violation).toBe(undefined);
   },
 );
 
 /** Forgets a member, then its heir with `now`. Returns the states of the blocks of both at the second heir. */
 function chain(seed: number, now: boolean): readonly (readonly string[])[] {
-  const cluster = clusterOf(seed, 8, { tuning: { ...tuning, forgetRestMs: 60 * minute } });
-  const [dead, typed] = [at(cluster, 2), at(cluster, 4)];
-  const first = committedOf(dead);
+  const cluster = startCluster(seed, 8, { tuning: { ...tuning, forgetRestMs: 60 * minute } });
+  const [dead, typed] = [nodeAt(cluster, 2), nodeAt(cluster, 4)];
+  const first = committedPrefixes(dead);
   die(dead);
   cluster.runUntil(cluster.nowMs + 10_000);
   forget(typed, dead, false);
   cluster.runUntil(cluster.nowMs + minute);
   const heir = heirOf(typed);
-  expect(usesOf(heir, first)).toEqual(first.map(() => 'resting'));
-  const second = committedOf(heir);
+  expect(blockUses(heir, first)).toEqual(first.map(() => 'resting'));
+  const second = committedPrefixes(heir);
   die(heir);
   cluster.runUntil(cluster.nowMs + 10_000);
   const other = cluster.nodes.find((each) => each.isUp && each !== heir) as SimNode;
@@ -194,7 +194,7 @@ function chain(seed: number, now: boolean): readonly (readonly string[])[] {
   cluster.runUntil(cluster.nowMs + minute);
   const next = heirOf(other);
   expect([first.length, second.length]).not.toContain(0);
-  return [usesOf(next, first), usesOf(next, second)];
+  return [blockUses(next, first), blockUses(next, second)];
 }
 
 describe('blocks in hold-down at an heir that is itself forgotten', () => {

@@ -3,10 +3,10 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { sample } from '../support/sample.ts';
-import { type Golden, goldenRuns, play } from './golden/runs.ts';
+import { type GoldenResult, goldenRuns, play } from './golden/runs.ts';
 
 const path = new URL('golden/golden.json', import.meta.url);
-const recorded = JSON.parse(readFileSync(path, 'utf8')) as readonly Golden[];
+const recorded = JSON.parse(readFileSync(path, 'utf8')) as readonly GoldenResult[];
 
 describe('the golden runs match their recorded histories', () => {
   it('every golden run has a recording', () => {

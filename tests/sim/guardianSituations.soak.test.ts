@@ -3,20 +3,20 @@ import { alarmsOf, type NodeState } from '@hedgerow/core/cluster';
 import { firstEstate } from '@hedgerow/core/estate';
 import { allCheckers, Cluster } from '@hedgerow/core/testing';
 import { describe, expect, it } from 'vitest';
-import { at, minute, tuning } from './mutants/stage.ts';
+import { minute, nodeAt, tuning } from './mutants/stage.ts';
 import {
-  clusterOf,
+  countReserve,
   die,
-  endWell,
   expectEmptyEstate,
-  reserveOf,
   runUntil,
-  spread,
+  settleAndCheck,
+  spreadOverZones,
+  startCluster,
 } from './playedCluster.ts';
 
 it('an uncontended register write takes one round trip to the guardians', () => {
-  const cluster = clusterOf(1, 5);
-  const owner = at(cluster, 0);
+  const cluster = startCluster(1, 5);
+  const owner = nodeAt(cluster, 0);
   const before = cluster.links.sent;
   const { version } = {
     version: owner.state?.register.proposing?.proposer.current?.cell.version ?? 0,
@@ -31,22 +31,22 @@ it('an uncontended register write takes one round trip to the guardians', () => 
 describe('a guardian', () => {
   it('can be killed at any message of a register write without breaking an invariant', () => {
     for (let step = 0; step < 48; step += 2) {
-      const cluster = clusterOf(step, 5);
-      at(cluster, 0).take({ type: 'wanted', pool: 'default' });
-      at(cluster, 2).take({ type: 'wanted', pool: 'default' });
+      const cluster = startCluster(step, 5);
+      nodeAt(cluster, 0).take({ type: 'wanted', pool: 'default' });
+      nodeAt(cluster, 2).take({ type: 'wanted', pool: 'default' });
       cluster.runUntil(cluster.nowMs + 5_000, cluster.steps + step);
-      const guardian = at(cluster, 1 + (step % 4));
+      const guardian = nodeAt(cluster, 1 + (step % 4));
       guardian.crash('test', true);
       cluster.runUntil(cluster.nowMs + 20_000);
       guardian.start();
-      endWell(cluster);
+      settleAndCheck(cluster);
     }
   });
 
   it('that returns with the same key and an empty disk is no longer listed under its old store id', () => {
     for (let seed = 6; seed <= 9; seed += 1) {
-      const cluster = clusterOf(seed, 6);
-      const guardian = at(cluster, 3);
+      const cluster = startCluster(seed, 6);
+      const guardian = nodeAt(cluster, 3);
       const { storeId, acceptors } = guardian.disk;
       const owners = [...acceptors.values()].map(({ owner }) => owner);
       expect(owners.length).toBeGreaterThan(0);
@@ -59,7 +59,7 @@ describe('a guardian', () => {
       cluster.tried.add('wipe');
       cluster.runUntil(cluster.nowMs + seed * 20_000);
       guardian.start();
-      endWell(cluster);
+      settleAndCheck(cluster);
       for (const owner of owners) {
         const sets = cluster.registers.setsOf(owner);
         const stores = sets.flatMap(({ members }) => members.map(({ store }) => store));
@@ -69,8 +69,8 @@ describe('a guardian', () => {
   });
 
   it('that leaves is replaced in every register', () => {
-    const cluster = clusterOf(2, 6);
-    const guardian = at(cluster, 3);
+    const cluster = startCluster(2, 6);
+    const guardian = nodeAt(cluster, 3);
     guardian.take({ type: 'leave' });
     runUntil(cluster, () => guardian.state?.hasLeft === true, 5 * minute);
     die(guardian);
@@ -82,14 +82,14 @@ describe('a guardian', () => {
         guardian.member,
       );
     }
-    endWell(cluster);
+    settleAndCheck(cluster);
   });
 });
 
 it('a founder that is restored from a snapshot of when it was alone finds its current guardians', () => {
   const cluster = new Cluster(10, 1, { checkers: allCheckers, tuning, founders: 1 });
   cluster.runUntil(minute);
-  const founder = at(cluster, 0);
+  const founder = nodeAt(cluster, 0);
   const alone = founder.disk.history.length;
   for (let member = 1; member < 5; member += 1) cluster.addNode().start();
   cluster.runUntil(5 * minute);
@@ -101,7 +101,7 @@ it('a founder that is restored from a snapshot of when it was alone finds its cu
   founder.start();
   cluster.runUntil(cluster.nowMs + minute);
   expect(founder.state?.register.proposing?.proposer.set.members).toHaveLength(4);
-  endWell(cluster);
+  settleAndCheck(cluster);
 });
 
 it('a rolled-back founder that allocated in isolation reports its orphaned allocations, and grants none of them', () => {
@@ -112,7 +112,7 @@ it('a rolled-back founder that allocated in isolation reports its orphaned alloc
   const options = { checkers: () => [], tolerated: ['linearizable'], founders: 1, pools };
   const cluster = new Cluster(10, 1, { ...options, tuning: small });
   cluster.runUntil(minute);
-  const founder = at(cluster, 0);
+  const founder = nodeAt(cluster, 0);
   const alone = founder.disk.history.length;
   for (let member = 1; member < 5; member += 1) cluster.addNode().start();
   cluster.runUntil(5 * minute);
@@ -153,24 +153,24 @@ it('a rolled-back founder that allocated in isolation reports its orphaned alloc
 });
 
 it('a cluster recovers without an operator after all nodes lose power at once', () => {
-  const cluster = clusterOf(6, 6);
+  const cluster = startCluster(6, 6);
   for (const node of cluster.nodes) node.crash('test', true);
   cluster.runUntil(cluster.nowMs + minute);
   for (const node of cluster.nodes) node.start();
-  endWell(cluster);
+  settleAndCheck(cluster);
   for (const { state } of cluster.nodes) expect(state?.booted).toBe(true);
 });
 
 it('a register with six guardians in three zones stays writable when one zone is lost', () => {
-  const cluster = clusterOf(7, 9);
-  spread(cluster);
+  const cluster = startCluster(7, 9);
+  spreadOverZones(cluster);
   for (const node of cluster.nodes) if (node.index % 3 === 0) die(node);
-  const writer = at(cluster, 1);
+  const writer = nodeAt(cluster, 1);
   const before = writer.state?.register.proposing?.proposer.current?.cell.version ?? 0;
   writer.take({ type: 'wanted', pool: 'default' });
   const hasWritten = (): boolean =>
     (writer.state?.register.proposing?.proposer.current?.cell.version ?? 0) > before;
   runUntil(cluster, hasWritten, minute);
-  endWell(cluster);
-  for (const node of cluster.nodes) if (node.isDead) expect(reserveOf(node)).toBe(0);
+  settleAndCheck(cluster);
+  for (const node of cluster.nodes) if (node.isDead) expect(countReserve(node)).toBe(0);
 });

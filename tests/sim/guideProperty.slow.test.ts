@@ -3,8 +3,8 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { type Ran, run } from '../support/run.ts';
-import { bundle, endLoading } from './mutants/load.ts';
+import { type RunResult, run } from '../support/run.ts';
+import { bundle, stopBundler } from './mutants/load.ts';
 import { mutant } from './mutants/types.ts';
 
 const guide = readFileSync(new URL('../../docs/how-to/simulator.md', import.meta.url), 'utf8');
@@ -20,12 +20,12 @@ const firstBlockForAll = mutant(
 );
 
 /** Runs the guide's program on the mutant, with `search` replaced. */
-async function runGuide(search = '', replacement = ''): Promise<Ran> {
+async function runGuide(search = '', replacement = ''): Promise<RunResult> {
   const folder = mkdtempSync(join(tmpdir(), 'hedgerow-mutant-'));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   const testing = join(folder, 'testing.mjs');
   writeFileSync(testing, await bundle('testing/index.ts', firstBlockForAll));
-  await endLoading();
+  await stopBundler();
   const [, printed = ''] = /## With fast-check.*?```ts\n(.*?)```/s.exec(guide) ?? [];
   const program = printed
     .replace("'@hedgerow/core/testing'", JSON.stringify(testing))

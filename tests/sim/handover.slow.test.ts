@@ -2,9 +2,9 @@
 import * as testing from '@hedgerow/core/testing';
 import { expect, it } from 'vitest';
 import { sample } from '../support/sample.ts';
-import { handingOver, interrupted, interruptions } from './mutants/handingOver.ts';
+import { handoverSituations, interrupted, interruptions } from './mutants/handingOver.ts';
 
-it.each(sample(Object.entries(handingOver), 5))(
+it.each(sample(Object.entries(handoverSituations), 5))(
   'a handover keeps the invariants: %s',
   (_, situation) => {
     expect(situation(testing)).toBe(undefined);
@@ -19,5 +19,5 @@ it.each(sample(interruptions, 33))(
 );
 
 it("a node accepts a migrating VM's addresses from a donor that has reused a grant counter", () => {
-  expect(handingOver.holderGrantedTwice(testing)).toBe(undefined);
+  expect(handoverSituations.holderGrantedTwice(testing)).toBe(undefined);
 });

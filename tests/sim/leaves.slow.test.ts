@@ -3,10 +3,10 @@ import { waitingOf } from '@hedgerow/core/cluster';
 import { remediesOf } from '@hedgerow/core/internal/recovery';
 import * as testing from '@hedgerow/core/testing';
 import { expect, it } from 'vitest';
-import { afterAdvice, kill } from './mutants/deadEnds.ts';
-import { lose } from './mutants/grantStage.ts';
-import { heirDies, leave, leaves } from './mutants/leaves.ts';
-import { at, clusterOf, forget, minute, wait } from './mutants/stage.ts';
+import { checkAfterAdvice, kill } from './mutants/deadEnds.ts';
+import { dropInputs } from './mutants/grantStage.ts';
+import { heirDies, leave, leaveSituations } from './mutants/leaves.ts';
+import { forget, minute, nodeAt, startCluster, wait } from './mutants/stage.ts';
 
 function knowledgeOf({ state, replica, clock, cluster }: testing.SimNode) {
   if (state === undefined || replica === undefined) throw new Error('the node is down');
@@ -17,19 +17,19 @@ function whyStaying(node: testing.SimNode): unknown {
   return waitingOf(...knowledgeOf(node)).find(({ code }) => code === 'leaving');
 }
 
-it.each(Object.entries(leaves))('a leave ends in the situation %s', (_, play) => {
+it.each(Object.entries(leaveSituations))('a leave ends in the situation %s', (_, play) => {
   expect(play(testing)).toBe(undefined);
 });
 
 it('a leave names a dead member that it guards, and ends once that is forgotten', () => {
-  const cluster = clusterOf(testing, 1, 4);
-  const [leaver, dead] = [at(cluster, 1), at(cluster, 3)];
+  const cluster = startCluster(testing, 1, 4);
+  const [leaver, dead] = [nodeAt(cluster, 1), nodeAt(cluster, 3)];
   kill(testing, [dead]);
   wait(cluster, minute);
   leave(leaver);
   wait(cluster, 3 * minute);
   expect(whyStaying(leaver)).toMatchObject({ cause: 'unreachable', args: { member: dead.member } });
-  const advice = remediesOf(...knowledgeOf(at(cluster, 0)));
+  const advice = remediesOf(...knowledgeOf(nodeAt(cluster, 0)));
   expect(advice.at(-1)).toEqual({ action: 'forget', members: [dead.member] });
   forget(cluster, dead, false);
   wait(cluster, minute);
@@ -37,9 +37,9 @@ it('a leave names a dead member that it guards, and ends once that is forgotten'
 });
 
 it('a leave names a running member that does not replace it as a guardian', () => {
-  const cluster = clusterOf(testing, 1, 4);
-  const [leaver, stuck] = [at(cluster, 1), at(cluster, 3)];
-  lose(stuck, (input) => {
+  const cluster = startCluster(testing, 1, 4);
+  const [leaver, stuck] = [nodeAt(cluster, 1), nodeAt(cluster, 3)];
+  dropInputs(stuck, (input) => {
     const isAnswer = input.type === 'message' && input.message.type === 'registerAnswer';
     return isAnswer && leaver.disk.register.estate.sealed === true;
   });
@@ -56,6 +56,6 @@ it('a leave names a forgotten member whose space is stranded, and ends with the 
   wait(cluster, 3 * minute);
   const args = { member: forgotten.member };
   expect(whyStaying(leaver)).toMatchObject({ cause: 'stranded', args });
-  expect(afterAdvice(testing, cluster)).toBe(undefined);
+  expect(checkAfterAdvice(testing, cluster)).toBe(undefined);
   expect(leaver.buriedBy).toBe('left');
 });

@@ -3,12 +3,12 @@
 import { forgetRefusalText } from '@hedgerow/core/internal/diagnostics';
 import type { SimNode } from '@hedgerow/core/testing';
 import { describe, expect, it } from 'vitest';
-import { at, clusterOf, die, forget, isSealed, minute, reclaimMs } from './forgets.ts';
+import { die, forget, isSealed, minute, nodeAt, reclaimMs, startCluster } from './forgets.ts';
 
 /** One of four has left, and stays as guardian of one that is silent. */
 function leftAndStays(seed: number): { leaver: SimNode; dead: SimNode } {
-  const cluster = clusterOf(seed, 4);
-  const [leaver, dead] = [at(cluster, 1), at(cluster, 3)];
+  const cluster = startCluster(seed, 4);
+  const [leaver, dead] = [nodeAt(cluster, 1), nodeAt(cluster, 3)];
   die(dead);
   cluster.runUntil(cluster.nowMs + 10_000);
   while (leaver.containers.running.length > 0) leaver.containers.del(0);

@@ -7,8 +7,8 @@ import {
   type SimNode,
 } from '@hedgerow/core/testing';
 import { expect, it } from 'vitest';
-import { guardiansOf, kill, movesOf, opensBlock } from './mutants/replacing.ts';
-import { at, minute, separate, tuning, wait } from './mutants/stage.ts';
+import { countReconfigurations, guardiansOf, kill, opensBlock } from './mutants/replacing.ts';
+import { cutLink, minute, nodeAt, tuning, wait } from './mutants/stage.ts';
 import { runUntil } from './playedCluster.ts';
 
 const pools = [
@@ -30,7 +30,7 @@ it('four members keep their quorum while an autoscaler replaces one every five m
   for (let round = 1; round <= 6; round += 1) {
     cluster.addNode().start();
     wait(cluster, 10_000);
-    die(at(cluster, round));
+    die(nodeAt(cluster, round));
     wait(cluster, 5 * minute);
   }
   expect(living(cluster).map(opensBlock)).toEqual([true, true, true, true]);
@@ -41,7 +41,7 @@ it.each([8, 20])(
   'in a cluster of %i, a dead member can be forgotten after its guardians have died one by one',
   (size) => {
     const cluster = clusterOf(2, size);
-    const owner = at(cluster, 1);
+    const owner = nodeAt(cluster, 1);
     const first = guardiansOf(owner);
     die(owner);
     for (const guardian of first) {
@@ -63,7 +63,7 @@ it.each([8, 20])(
 it('a guardian that was added after the owner died proposes no reclaim before the delay', () => {
   const cluster = clusterOf(6, 20, { tuning: { reclaimMs: 30 * minute } });
   wait(cluster, 70 * minute);
-  const owner = at(cluster, 1);
+  const owner = nodeAt(cluster, 1);
   for (const node of [owner, ...guardiansOf(owner).slice(0, 2)]) die(node);
   wait(cluster, 25 * minute);
   const kept = guardiansOf(owner).map(({ disk, isUp }) => {
@@ -77,12 +77,12 @@ it('a guardian that was added after the owner died proposes no reclaim before th
 
 it('an owner abandons a draw of new guardians once the unreachable one is back, and replaces the next dead one', () => {
   const cluster = clusterOf(3, 24, { tuning, areReplicasShared: true });
-  const owner = at(cluster, 1);
+  const owner = nodeAt(cluster, 1);
   const guardians = guardiansOf(owner);
   const [flapping, dying] = guardians as [SimNode, SimNode];
   const drawn = () => owner.state?.register.drawn ?? [];
   cluster.tried.add('partition');
-  separate(cluster, owner, flapping);
+  cutLink(cluster, owner, flapping);
   runUntil(cluster, () => drawn().length > 0, minute);
   const nodes = drawn().flatMap(({ member }) => cluster.nodesOf(member));
   for (const node of nodes) if (!guardians.includes(node)) die(node);
@@ -103,7 +103,7 @@ it('a dead guardian of a dead owner is replaced even if all running members are 
     wait(cluster, 1_000);
     die(node);
   }
-  const guardian = at(cluster, 1);
+  const guardian = nodeAt(cluster, 1);
   const isGuarded = (owner: SimNode): boolean => guardiansOf(owner).includes(guardian);
   // A register that still lists a dead guardian is about to lose two of four, and with them its quorum.
   const owners = cluster.nodes.filter((node) => guardiansOf(node).every(({ isUp }) => isUp));
@@ -116,7 +116,7 @@ it('a dead guardian of a dead owner is replaced even if all running members are 
 
 it('a reconfiguration whose owner died is finished when one of the next guardians dies', () => {
   const cluster = clusterOf(9, 8, { tuning });
-  const owner = at(cluster, 1);
+  const owner = nodeAt(cluster, 1);
   const before = guardiansOf(owner);
   cluster.addNode().start();
   runUntil(cluster, () => cluster.registers.setsOf(owner.member).length === 2, minute);
@@ -131,7 +131,7 @@ it('a reconfiguration whose owner died is finished when one of the next guardian
 it.each([9, 12, 13, 20])('a cluster of %i still opens blocks after two die at once', (size) => {
   const cluster = clusterOf(3, size);
   expect(cluster.nodes.map((node) => guardiansOf(node).length)).toEqual(Array(size).fill(6));
-  for (const node of guardiansOf(at(cluster, 0)).slice(0, 2)) die(node);
+  for (const node of guardiansOf(nodeAt(cluster, 0)).slice(0, 2)) die(node);
   expect(living(cluster).filter((node) => !opensBlock(node))).toEqual([]);
   expect(cluster.violation).toBe(undefined);
 });
@@ -140,13 +140,13 @@ it('a joining node among 8 running and 16 dead members has guardians within 10 s
   const cluster = clusterOf(4, 8, { tokenPlaces: 4 });
   const waited: number[] = [];
   for (let round = 1; round <= 16; round += 1) {
-    const newcomer = cluster.addNode(at(cluster, 0));
+    const newcomer = cluster.addNode(nodeAt(cluster, 0));
     const sinceMs = cluster.nowMs;
     newcomer.start();
     while (guardiansOf(newcomer).length < 4 && cluster.nowMs < sinceMs + minute) wait(cluster, 500);
     waited.push(cluster.nowMs - sinceMs);
     wait(cluster, minute);
-    die(at(cluster, round));
+    die(nodeAt(cluster, round));
     wait(cluster, 9 * minute);
   }
   expect(Math.max(...waited)).toBeLessThanOrEqual(10_000);
@@ -172,10 +172,10 @@ it.each([9, 18])('%i members survive the outage of each of three zones in turn',
         .sort()
         .join();
     expect(new Set(cluster.nodes.map(zonesOf)).size).toBe(1);
-    expect(new Set(guardiansOf(at(cluster, 0)).map((each) => each.zone)).size).toBe(3);
+    expect(new Set(guardiansOf(nodeAt(cluster, 0)).map((each) => each.zone)).size).toBe(3);
   }
-  const moves = movesOf(cluster.nodes);
+  const moves = countReconfigurations(cluster.nodes);
   wait(cluster, 20 * minute);
-  expect(movesOf(cluster.nodes)).toBe(moves);
+  expect(countReconfigurations(cluster.nodes)).toBe(moves);
   expect(cluster.violation).toBe(undefined);
 });

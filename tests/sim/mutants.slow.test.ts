@@ -3,11 +3,11 @@ import { afterAll, describe, expect, it } from 'vitest';
 import { sample } from '../support/sample.ts';
 import { mutants } from './mutants/all.ts';
 import { kill } from './mutants/kill.ts';
-import { endLoading, loadTesting, mutated } from './mutants/load.ts';
+import { loadTesting, mutatedSource, stopBundler } from './mutants/load.ts';
 import { situations } from './mutants/situations.ts';
 import { regressions } from './regressions/all.ts';
 
-afterAll(endLoading);
+afterAll(stopBundler);
 
 describe('mutants', () => {
   it('number at least thirty, and have distinct names', () => {
@@ -17,7 +17,7 @@ describe('mutants', () => {
 
   const patched = [...mutants, ...regressions];
   it.each(patched.map((each) => [each.name, each] as const))('%s fits the source', (_, mutant) => {
-    for (const { file } of mutant.patches) expect(mutated(mutant, file)).not.toBe('');
+    for (const { file } of mutant.patches) expect(mutatedSource(mutant, file)).not.toBe('');
   });
 
   const quicklyFound = [

@@ -3,11 +3,14 @@ import * as testing from '@hedgerow/core/testing';
 import { expect, it } from 'vitest';
 import { claimsRunDir } from '../../packages/node-agent/src/testing/claimsRunDir.ts';
 import { sample } from '../support/sample.ts';
-import { following, start, stop } from './mutants/following.ts';
+import { startContainer, stickyNameSituations, stopContainers } from './mutants/following.ts';
 
-it.each(Object.entries(following))('sticky names keep the invariants: %s', (_, situation) => {
-  expect(situation(testing)).toBe(undefined);
-});
+it.each(Object.entries(stickyNameSituations))(
+  'sticky names keep the invariants: %s',
+  (_, situation) => {
+    expect(situation(testing)).toBe(undefined);
+  },
+);
 
 const pool = {
   name: 'default',
@@ -53,8 +56,8 @@ it.each(sample(seeds, 10))(
     const nodes = cluster.nodes.filter(({ isUp, isLeaving }) => isUp && !isLeaving);
     for (const name of ['vm0', 'vm1', 'vm2', 'vm3', 'vm4', 'vm5']) {
       const got = nodes.slice(0, 3).map((node) => {
-        stop(cluster, name);
-        return start(node, name);
+        stopContainers(cluster, name);
+        return startContainer(node, name);
       });
       expect(got[0]).not.toBe('');
       expect(new Set(got).size).toBe(1);

@@ -3,13 +3,13 @@ import { waitingOf } from '@hedgerow/core/cluster';
 import * as testing from '@hedgerow/core/testing';
 import { expect, it } from 'vitest';
 import { claimsRunDir } from '../../packages/node-agent/src/testing/claimsRunDir.ts';
-import { edgeSites } from './mutants/edgeSites.ts';
-import { at, minute, separate, wait } from './mutants/stage.ts';
+import { offlineSituations } from './mutants/edgeSites.ts';
+import { cutLink, minute, nodeAt, wait } from './mutants/stage.ts';
 
 it.each(['rebootedAlone', 'wipedOffline', 'closedAndReopened'] as const)(
   'offline blocks keep the invariants with the real run directory: %s',
   (name) => {
-    expect(edgeSites[name](testing, { runDir: claimsRunDir })).toBe(undefined);
+    expect(offlineSituations[name](testing, { runDir: claimsRunDir })).toBe(undefined);
   },
 );
 
@@ -55,7 +55,7 @@ it.each([2, 3])(
     ] as const;
     const options = { pools, offlineBlocks: 256, fitsOfflineBlocks: true };
     const cluster = new testing.Cluster(1, nodes, { ...options, checkers: testing.allCheckers });
-    const node = at(cluster, 0);
+    const node = nodeAt(cluster, 0);
     const request = (): string | undefined => {
       for (let ms = 0; ms < 3_000; ms += 200) {
         node.take({ type: 'wanted', pool: 'default', requested: '10.96.3.9/32' });
@@ -65,7 +65,7 @@ it.each([2, 3])(
     };
     wait(cluster, 2 * minute);
     expect(request()).toBe('open');
-    for (const other of cluster.nodes.slice(1)) separate(cluster, node, other);
+    for (const other of cluster.nodes.slice(1)) cutLink(cluster, node, other);
     node.crash('reboot', true);
     node.containers.reboot();
     node.start();
@@ -87,7 +87,7 @@ it('a node adds an offline block if a container runs outside its present offline
     { name: 'default', prefix: '10.96.0.0/20', blockLength: 26, subnet: 'pool' },
   ] as const;
   const cluster = new testing.Cluster(1, 1, { pools, offlineBlocks: 256, fitsOfflineBlocks: true });
-  const node = at(cluster, 0);
+  const node = nodeAt(cluster, 0);
   const offline = (): readonly string[] =>
     node.disk.offline?.blocks.map(({ prefix }) => prefix) ?? [];
   const second = '10.96.3.0/26';

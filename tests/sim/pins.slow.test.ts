@@ -2,9 +2,9 @@
 import * as testing from '@hedgerow/core/testing';
 import { expect, it } from 'vitest';
 import { fixedAddresses } from './mutants/fixedAddresses.ts';
-import { pinnedSites } from './mutants/pinnedSites.ts';
+import { pinSituations } from './mutants/pinnedSites.ts';
 
-const { pinnedInPart, pinnedBesideCopy, pinnedAfterRefusedNow, pinnedThroughHeirs } = pinnedSites;
+const { pinnedInPart, pinnedBesideCopy, pinnedAfterRefusedNow, pinnedThroughHeirs } = pinSituations;
 const pinned = { pinnedInPart, pinnedBesideCopy, pinnedAfterRefusedNow, pinnedThroughHeirs };
 
 it.each(Object.entries({ ...pinned, ...fixedAddresses }))(

@@ -13,7 +13,7 @@ export const hour = 60 * minute;
 export const { reclaimMs } = tuning;
 
 /** Has shared its space and given its registers to guardians; every checker watches. */
-export function clusterOf(seed: number, size: number, options: ClusterOptions = {}): Cluster {
+export function startCluster(seed: number, size: number, options: ClusterOptions = {}): Cluster {
   const cluster = new Cluster(seed, size, { checkers: allCheckers, tuning, ...options });
   cluster.runUntil(2 * minute);
   return cluster;
@@ -26,22 +26,22 @@ export function die(node: SimNode): void {
 }
 
 /** How many pieces of reserve are a node's, by its register. */
-export function reserveOf({ cluster, member }: SimNode): number {
+export function countReserve({ cluster, member }: SimNode): number {
   const holdings = cluster.registers.of(member).flatMap((estate) => estate.holdings);
   return holdings.filter(({ use }) => use === 'reserve').length;
 }
 
 /** Lets time pass until something is so, looked at after each step. */
-export function runUntil(cluster: Cluster, isSo: () => boolean, withinMs: number): void {
+export function runUntil(cluster: Cluster, condition: () => boolean, withinMs: number): void {
   const untilMs = cluster.nowMs + withinMs;
-  while (!isSo() && cluster.nowMs < untilMs && cluster.violation === undefined) {
+  while (!condition() && cluster.nowMs < untilMs && cluster.violation === undefined) {
     cluster.runUntil(untilMs, cluster.steps + 1);
   }
-  expect(isSo()).toBe(true);
+  expect(condition()).toBe(true);
 }
 
 /** Heals, lets the cluster settle, watches it in peace, and asks every checker. */
-export function endWell(cluster: Cluster): void {
+export function settleAndCheck(cluster: Cluster): void {
   cluster.heal();
   cluster.runUntil(cluster.nowMs + 4 * reclaimMs);
   cluster.quiet = { sent: cluster.links.sent, steps: cluster.steps, sinceMs: cluster.nowMs };
@@ -58,7 +58,7 @@ export function expectEmptyEstate({ cluster, member }: SimNode): void {
 }
 
 /** Puts the nodes into three zones, and waits until each has two guardians in each of them. */
-export function spread(cluster: Cluster): void {
+export function spreadOverZones(cluster: Cluster): void {
   for (const node of cluster.nodes) {
     node.take({ type: 'announce', body: { ...node.announcement(), zone: `z${node.index % 3}` } });
   }

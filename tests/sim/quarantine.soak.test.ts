@@ -3,7 +3,7 @@
 import { type Alarm, alarmsOf, type NodeState } from '@hedgerow/core/cluster';
 import { tellForget } from '@hedgerow/core/testing';
 import { describe, expect, it } from 'vitest';
-import { type Way, ways } from './quarantine/ways.ts';
+import { type QuarantineCause, quarantineCauses } from './quarantine/ways.ts';
 import { World } from './quarantine/world.ts';
 
 /** Enough containers to fill more than one block. */
@@ -17,7 +17,7 @@ function toText({ code, message }: Alarm): string {
 
 /** The world after the cause of the quarantine has occurred, and the agent has had time to notice. */
 function befallen(
-  way: Way,
+  way: QuarantineCause,
   when: When,
   options: { live: number; wiped?: boolean; killed?: number; full?: true },
 ) {
@@ -38,7 +38,7 @@ function befallen(
   return world;
 }
 
-function expectQuarantine(world: World, { alarm: code }: Way, live: number): void {
+function expectQuarantine(world: World, { alarm: code }: QuarantineCause, live: number): void {
   const { victim, cluster } = world;
   const state = victim.state;
   if (state === undefined) throw new Error('its agent does not run');
@@ -59,7 +59,7 @@ function expectQuarantine(world: World, { alarm: code }: Way, live: number): voi
   expect(victim.run.add('probe', cluster.poolNames, cluster.nowMs)).toBe(undefined);
 }
 
-const rows = ways.flatMap((way) => {
+const rows = quarantineCauses.flatMap((way) => {
   const whens: [When, unknown][] = [
     ['while its agent is down', way.down],
     ['while it runs', way.running],
@@ -99,7 +99,7 @@ describe.each(rows)('a member that is $name, $when', ({ way, when }) => {
 });
 
 it('a block that is withdrawn after a clone wrote the register stays open there, because the clone may use it', () => {
-  const way = ways.find(({ name }) => name.startsWith('cloned')) as Way;
+  const way = quarantineCauses.find(({ name }) => name.startsWith('cloned')) as QuarantineCause;
   const world = befallen(way, 'while it runs', { live: many });
   const { victim, cluster } = world;
   const committed = (): readonly string[] =>

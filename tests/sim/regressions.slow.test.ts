@@ -3,12 +3,12 @@
 import { afterAll, describe, expect, it } from 'vitest';
 import { isSoak, sample } from '../support/sample.ts';
 import { kill } from './mutants/kill.ts';
-import { endLoading } from './mutants/load.ts';
+import { stopBundler } from './mutants/load.ts';
 import { type Mutant, mutant } from './mutants/types.ts';
-import { failureUnder } from './mutants/unitTest.ts';
+import { testMutant } from './mutants/unitTest.ts';
 import { regressions } from './regressions/all.ts';
 
-afterAll(endLoading);
+afterAll(stopBundler);
 
 async function failure(one: Mutant): Promise<string | undefined> {
   return (await kill(one, { firstSeed: 0, maxSeeds: 0, nodes: 0, shrinkRuns: 0 })).message;
@@ -38,11 +38,11 @@ if (isSoak())
     const harmless: Mutant = { name: 'harmless', says: 'changes nothing', patches: [] };
 
     it('if it passes under the mutant', async () => {
-      expect(await failureUnder(harmless, [file, name])).toBe(undefined);
+      expect(await testMutant(harmless, [file, name])).toBe(undefined);
     });
 
     it('if it does not exist', async () => {
-      await expect(failureUnder(harmless, [file, 'no such test'])).rejects.toThrow(
+      await expect(testMutant(harmless, [file, 'no such test'])).rejects.toThrow(
         '0 ran in original',
       );
     });
@@ -55,6 +55,6 @@ if (isSoak())
         "from 'vitest';",
         "from 'vitest'; throw new Error();",
       );
-      await expect(failureUnder(broken, [file, name])).rejects.toThrow('0 ran in mutant');
+      await expect(testMutant(broken, [file, name])).rejects.toThrow('0 ran in mutant');
     });
   });

@@ -3,7 +3,7 @@
 import { allCheckers, Cluster, Random } from '@hedgerow/core/testing';
 import { expect, it } from 'vitest';
 import { minute } from './mutants/stage.ts';
-import { endWell } from './playedCluster.ts';
+import { settleAndCheck } from './playedCluster.ts';
 
 const pools = [
   { name: 'small', prefix: '10.0.0.0/25', blockLength: 32, subnet: 'pool' as const },
@@ -62,5 +62,5 @@ it.each([1, 2, 3])('a rolling update of 120 pods on 128 addresses completes (see
     expect(kubelets.settle(30), `${kubelets.running} of ${kubelets.wanted} run`).toBeDefined();
   }
   expect(cluster.violation).toBe(undefined);
-  endWell(cluster);
+  settleAndCheck(cluster);
 });

@@ -1,11 +1,14 @@
 // No starvation (L8): small pools and ranges, in scripted situations.
 import * as testing from '@hedgerow/core/testing';
 import { expect, it } from 'vitest';
-import { starving } from './mutants/starving.ts';
+import { starvationSituations } from './mutants/starving.ts';
 
-it.each(Object.entries(starving))('no node starves in the situation %s', (_, situation) => {
-  expect(situation(testing)).toBeUndefined();
-});
+it.each(Object.entries(starvationSituations))(
+  'no node starves in the situation %s',
+  (_, situation) => {
+    expect(situation(testing)).toBeUndefined();
+  },
+);
 
 it('a node gets blocks from older members that ignore surveys, and does not report the pool as full', () => {
   const pool = { name: 'default', prefix: '10.0.0.0/27', blockLength: 32, subnet: 'pool' } as const;

@@ -13,10 +13,10 @@ import { createForgetPolicy } from '../../packages/node-agent/src/testing/forget
 
 const minute = 60_000;
 const roundMs = 10 * minute;
-const afterMs = 30 * minute;
+const forgetAfterMs = 30 * minute;
 const size = 30;
 const operatorCount = 2;
-const containersEach = 10;
+const containersPerNode = 10;
 const pool = { name: 'default', prefix: '10.0.0.0/16', blockLength: 26, subnet: 'pool' } as const;
 /** The blocks of the pool. */
 export const poolBlocks = 1024;
@@ -43,7 +43,7 @@ export function runUnattended(seed: number, hours: number, report: (sample: Samp
   const cluster = new Cluster(seed, size, options);
   const random = new Random(seed, 77);
   const living = (): readonly SimNode[] => cluster.nodes.filter(({ isUp }) => isUp);
-  pass(cluster, 2 * minute);
+  runFor(cluster, 2 * minute);
   // There are no other faults, so L6 watches throughout.
   cluster.heal();
   for (const fault of ['die', 'forget']) cluster.tried.add(fault);
@@ -56,15 +56,15 @@ export function runUnattended(seed: number, hours: number, report: (sample: Samp
     bury(victim, 'die');
     const joining = cluster.addNode();
     joining.start();
-    pass(cluster, 15_000);
+    runFor(cluster, 15_000);
     // While the victim still counts as a guardian.
-    probe(cluster, living());
+    checkBlocksOpen(cluster, living());
     startContainers(joining);
     if (operators.delete(victim)) {
       operators.add(joining);
       forgetAfter(joining);
     }
-    pass(cluster, untilMs - cluster.nowMs);
+    runFor(cluster, untilMs - cluster.nowMs);
     // The victim never starts again and no disk is rolled back. A thousand disks with their pasts would fill the memory.
     victim.disk.updates.length = 0;
     for (const { disk } of [victim, ...living()]) (disk.history as unknown[]).length = 0;
@@ -72,7 +72,7 @@ export function runUnattended(seed: number, hours: number, report: (sample: Samp
   }
 }
 
-function pass(cluster: Cluster, ms: number): void {
+function runFor(cluster: Cluster, ms: number): void {
   cluster.runUntil(cluster.nowMs + ms);
   const { violation } = cluster;
   if (violation !== undefined)
@@ -80,21 +80,21 @@ function pass(cluster: Cluster, ms: number): void {
 }
 
 function startContainers({ containers }: SimNode): void {
-  for (let count = 0; count < containersEach; count += 1) containers.add();
+  for (let count = 0; count < containersPerNode; count += 1) containers.add();
 }
 
 /** Every node must open one more block within 15 s. It withdraws the block later, as it stays empty. */
-function probe(cluster: Cluster, nodes: readonly SimNode[]): void {
-  const openOf = ({ disk }: SimNode): readonly string[] =>
+function checkBlocksOpen(cluster: Cluster, nodes: readonly SimNode[]): void {
+  const openPrefixes = ({ disk }: SimNode): readonly string[] =>
     disk.register.estate.holdings.flatMap(({ use, prefix }) =>
       use === 'committed' ? [prefix] : [],
     );
-  const waiting = new Map(nodes.map((node) => [node, openOf(node)]));
+  const waiting = new Map(nodes.map((node) => [node, openPrefixes(node)]));
   for (const node of nodes) node.take({ type: 'wanted', pool: pool.name });
   for (let tries = 0; tries < 150 && waiting.size > 0; tries += 1) {
-    pass(cluster, 100);
+    runFor(cluster, 100);
     for (const [node, before] of waiting) {
-      if (openOf(node).some((prefix) => !before.includes(prefix))) waiting.delete(node);
+      if (openPrefixes(node).some((prefix) => !before.includes(prefix))) waiting.delete(node);
     }
   }
   const failed = nodes.filter((node) => waiting.has(node) || node.containers.failures > 0);
@@ -107,7 +107,7 @@ function probe(cluster: Cluster, nodes: readonly SimNode[]): void {
 /** What an agent with `--forget-after` does, for as long as this one runs. */
 function forgetAfter(node: SimNode): void {
   const { cluster } = node;
-  const dueMembers = createForgetPolicy(node, afterMs);
+  const dueMembers = createForgetPolicy(node, forgetAfterMs);
   const observe = (): void => {
     if (!node.isUp) return;
     for (const member of dueMembers()) {
@@ -115,7 +115,7 @@ function forgetAfter(node: SimNode): void {
         throw new Error(`${node.name} forgets ${member}, which runs`);
       tellForget(node, member, false);
     }
-    cluster.after(observationIntervalMs(afterMs), observe);
+    cluster.after(observationIntervalMs(forgetAfterMs), observe);
   };
   observe();
 }
@@ -123,7 +123,7 @@ function forgetAfter(node: SimNode): void {
 function sampleOf(cluster: Cluster, hours: number): Sample {
   const living = cluster.nodes.filter(({ isUp }) => isUp);
   const holdings = living.flatMap(({ disk }) => disk.register.estate.holdings);
-  const blocksOf = (isCounted: (use: string) => boolean): number =>
+  const countBlocks = (isCounted: (use: string) => boolean): number =>
     holdings
       .filter(({ use }) => isCounted(use))
       .map(({ prefix }) => cluster.space.range(pool.name, prefix))
@@ -137,8 +137,8 @@ function sampleOf(cluster: Cluster, hours: number): Sample {
   return {
     hours,
     unforgotten: (replica?.present.size ?? 0) - living.length,
-    usable: blocksOf((use) => use !== 'resting'),
-    heldDown: blocksOf((use) => use === 'resting'),
+    usable: countBlocks((use) => use !== 'resting'),
+    heldDown: countBlocks((use) => use === 'resting'),
     waiting,
     entries: replica?.size ?? 0,
     steps: cluster.steps,

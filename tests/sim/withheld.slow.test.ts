@@ -2,14 +2,14 @@
 import * as testing from '@hedgerow/core/testing';
 import { expect, it } from 'vitest';
 import { sample } from '../support/sample.ts';
-import { at, clusterOf, minute, wait } from './mutants/stage.ts';
+import { minute, nodeAt, startCluster, wait } from './mutants/stage.ts';
 
 const pools = [{ name: 'lan', prefix: '10.32.0.0/24', blockLength: 28, subnet: 'pool' }] as const;
 const holdingsOf = (node: testing.SimNode) => node.state?.register.value.estate.holdings ?? [];
 
 it('a node whose addresses are all withheld gets other blocks, and no node allocates the withheld ones', () => {
-  const cluster = clusterOf(testing, 5, 3, { pools });
-  const node = at(cluster, 1);
+  const cluster = startCluster(testing, 5, 3, { pools });
+  const node = nodeAt(cluster, 1);
   const prefixes = holdingsOf(node).map(({ prefix }) => prefix);
   const ranges = prefixes.map((prefix) => cluster.space.numbersOf('lan', prefix));
   const isWithheld = (address: number): boolean =>
@@ -28,7 +28,7 @@ it('a node whose addresses are all withheld gets other blocks, and no node alloc
   node.take({ type: 'withheld', pool: 'lan', prefixes });
   add(node, 20);
   expect(node.containers.running).toHaveLength(20);
-  add(at(cluster, 0), 256);
+  add(nodeAt(cluster, 0), 256);
   expect(used().filter(isWithheld)).toEqual([]);
   node.take({ type: 'withheld', pool: 'lan', prefixes: [] });
   add(node, 30);

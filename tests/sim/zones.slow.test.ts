@@ -4,15 +4,15 @@ import * as testing from '@hedgerow/core/testing';
 import { type Cluster, type ClusterOptions, tellForget } from '@hedgerow/core/testing';
 import { expect, it } from 'vitest';
 import { claimsRunDir } from '../../packages/node-agent/src/testing/claimsRunDir.ts';
-import { at, minute, tuning, wait } from './mutants/stage.ts';
+import { minute, nodeAt, tuning, wait } from './mutants/stage.ts';
 import { rezoned } from './mutants/zoning.ts';
-import { clusterOf, die, endWell } from './playedCluster.ts';
+import { die, settleAndCheck, startCluster } from './playedCluster.ts';
 
 const layout = { blockLength: 29, subnet: 'pool' } as const;
 const pool: Pool = { name: 'lan', prefix: '10.96.0.0/26', ...layout, zone: ['zone-1'] };
 
 function zoned(size: number, more: Partial<Pool> = {}, options: ClusterOptions = {}): Cluster {
-  return clusterOf(1, size, {
+  return startCluster(1, size, {
     zones: 2,
     pools: [{ ...pool, ...more }],
     runDir: claimsRunDir,
@@ -23,7 +23,7 @@ function zoned(size: number, more: Partial<Pool> = {}, options: ClusterOptions =
 /** The number of addresses that each zone owns. */
 function owned(cluster: Cluster): Record<string, number> {
   const sums: Record<string, number> = {};
-  for (const [owner, share] of at(cluster, 0).replica?.view.shares('lan') ?? []) {
+  for (const [owner, share] of nodeAt(cluster, 0).replica?.view.shares('lan') ?? []) {
     const zone = cluster.nodes.find(({ member }) => member === owner)?.zone ?? '';
     sums[zone] = (sums[zone] ?? 0) + Number(share);
   }
@@ -32,7 +32,7 @@ function owned(cluster: Cluster): Record<string, number> {
 
 function rezone(cluster: Cluster, zone: string): void {
   const entries = [cluster.replicas.change('lan', { zone: [zone] })];
-  at(cluster, 0).take({ type: 'membership', entries });
+  nodeAt(cluster, 0).take({ type: 'membership', entries });
   wait(cluster, minute);
 }
 
@@ -49,7 +49,7 @@ it('the founder grants 12 pools to their zone without pausing between pools', ()
   const cluster = new testing.Cluster(1, 3, { zones: 2, pools, checkers: testing.allCheckers });
   // In virtual time. With a pause after each pool, this would take 6 s.
   cluster.runUntil(2_500);
-  expect(at(cluster, 0).disk.register.estate.holdings).toEqual([]);
+  expect(nodeAt(cluster, 0).disk.register.estate.holdings).toEqual([]);
   expect(cluster.violation).toBe(undefined);
 });
 
@@ -61,7 +61,7 @@ it('a whole pool moves to its zone in spite of a quota, with its static area and
     { name: 'lan', prefix: '10.96.0.0/25', ...layout },
     pool.prefix,
   );
-  at(cluster, 0).take({ type: 'membership', entries: [growth] });
+  nodeAt(cluster, 0).take({ type: 'membership', entries: [growth] });
   wait(cluster, minute);
   expect(owned(cluster)).toEqual({ 'zone-1': 128 });
   expect(cluster.violation).toBe(undefined);
@@ -69,11 +69,11 @@ it('a whole pool moves to its zone in spite of a quota, with its static area and
 
 it("another zone keeps the space of a zone's last member until a new member joins that zone", () => {
   const cluster = zoned(3);
-  at(cluster, 1).isLeaving = true;
-  at(cluster, 1).take({ type: 'leave' });
+  nodeAt(cluster, 1).isLeaving = true;
+  nodeAt(cluster, 1).take({ type: 'leave' });
   wait(cluster, 3 * minute);
   expect(owned(cluster)).toEqual({ 'zone-0': 64 });
-  cluster.addNode(at(cluster, 0)).start();
+  cluster.addNode(nodeAt(cluster, 0)).start();
   wait(cluster, minute);
   expect(owned(cluster)).toEqual({ 'zone-1': 64 });
   expect(cluster.violation).toBe(undefined);
@@ -81,32 +81,32 @@ it("another zone keeps the space of a zone's last member until a new member join
 
 it("an heir returns a forgotten member's blocks to their zone only after the hold-down", () => {
   const cluster = zoned(5);
-  die(at(cluster, 1));
+  die(nodeAt(cluster, 1));
   wait(cluster, minute);
   cluster.tried.add('forget');
-  tellForget(at(cluster, 0), at(cluster, 1).member, false);
+  tellForget(nodeAt(cluster, 0), nodeAt(cluster, 1).member, false);
   wait(cluster, minute);
   expect(owned(cluster)['zone-0']).toBeGreaterThan(0);
-  endWell(cluster);
+  settleAndCheck(cluster);
   expect(owned(cluster)).toEqual({ 'zone-1': 64 });
 });
 
 it('a node does not report a pool as full while a block drains in another zone', () => {
   const cluster = zoned(3, { prefix: '10.96.0.0/29' });
-  at(cluster, 1).containers.add();
+  nodeAt(cluster, 1).containers.add();
   rezone(cluster, 'zone-0');
-  at(cluster, 0).containers.add();
+  nodeAt(cluster, 0).containers.add();
   wait(cluster, 6_000);
-  const searches = [...(at(cluster, 0).state?.searches?.values() ?? [])];
+  const searches = [...(nodeAt(cluster, 0).state?.searches?.values() ?? [])];
   expect(searches).toMatchObject([{ shortage: { kind: 'stranded' } }]);
-  at(cluster, 1).containers.del(0);
+  nodeAt(cluster, 1).containers.del(0);
   wait(cluster, minute);
   expect(owned(cluster)).toEqual({ 'zone-0': 8 });
 });
 
 it('a sticky name keeps its address when the pool moves to another zone', () => {
   const cluster = zoned(3, { blockLength: 32, stickyMs: 60 * minute });
-  const [from, to] = [at(cluster, 1).containers, at(cluster, 2).containers];
+  const [from, to] = [nodeAt(cluster, 1).containers, nodeAt(cluster, 2).containers];
   from.add('db');
   rezone(cluster, 'zone-0');
   expect(owned(cluster)).toEqual({ 'zone-0': 63, 'zone-1': 1 });
@@ -128,7 +128,7 @@ it('a pool moves to a zone to which its owner has no connection', () => {
     { zones: 30, tuning: { ...tuning, meshUpTo: 4 } },
   );
   wait(cluster, 3 * minute);
-  const owner = at(cluster, 29);
+  const owner = nodeAt(cluster, 29);
   const far = cluster.nodes.find(
     (node) => node !== owner && !owner.state?.peers.get(node.member)?.connected,
   );

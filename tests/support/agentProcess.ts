@@ -7,16 +7,16 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { Diagnostic } from '@hedgerow/core/internal/diagnostics';
 
 /** What starts a program: itself, or `ip netns exec NAME` before it. */
-export type Prefix = readonly string[];
+export type CommandPrefix = readonly string[];
 
 /** Where an agent keeps its things. */
-export interface AgentPlace {
+export interface AgentPaths {
   readonly name: string;
   readonly stateDir: string;
   readonly runDir: string;
   readonly logFile: string;
   /** Prepended to the command: enters a network namespace. */
-  readonly prefix?: Prefix;
+  readonly prefix?: CommandPrefix;
 }
 
 /** The parts of `status --json` that tests look at. */
@@ -74,7 +74,7 @@ export interface AgentMap {
 
 /** A running agent. */
 export interface AgentProcess {
-  readonly place: AgentPlace;
+  readonly place: AgentPaths;
   readonly pid: number;
   /** Answers of the local API; rejects while nothing answers. */
   ask<T>(path: string, body?: unknown): Promise<T>;
@@ -93,11 +93,19 @@ export interface AgentProcess {
 /** Starts `<program> agent` with these options beside state and run directory. */
 export function startAgent(
   program: string,
-  place: AgentPlace,
+  place: AgentPaths,
   args: readonly string[] = [],
 ): AgentProcess {
-  const own = ['agent', '--state', place.stateDir, '--run', place.runDir, '--name', place.name];
-  const [command = program, ...rest] = [...(place.prefix ?? []), program, ...own, ...args];
+  const baseArgs = [
+    'agent',
+    '--state',
+    place.stateDir,
+    '--run',
+    place.runDir,
+    '--name',
+    place.name,
+  ];
+  const [command = program, ...rest] = [...(place.prefix ?? []), program, ...baseArgs, ...args];
   const child = spawn(command, rest, { stdio: ['ignore', 'ignore', 'pipe'] });
   child.stderr.pipe(createWriteStream(place.logFile, { flags: 'a' }));
   let failure: Error | undefined;
@@ -116,15 +124,15 @@ export function startAgent(
     async untilReady(timeoutMs = 60_000) {
       const deadline = performance.now() + timeoutMs;
       for (;;) {
-        if (failure !== undefined || hasEnded(child)) throw new Error(obituary(place, failure));
-        const found = await status().catch(() => undefined);
-        if (found?.state === 'ready') return found;
-        if (performance.now() > deadline) throw new Error(lateness(place, found));
+        if (failure !== undefined || hasEnded(child)) throw new Error(exitMessage(place, failure));
+        const lastStatus = await status().catch(() => undefined);
+        if (lastStatus?.state === 'ready') return lastStatus;
+        if (performance.now() > deadline) throw new Error(notReadyMessage(place, lastStatus));
         await sleep(20);
       }
     },
-    stop: () => end(child, ended, 'SIGTERM'),
-    kill: () => end(child, ended, 'SIGKILL'),
+    stop: () => terminate(child, ended, 'SIGTERM'),
+    kill: () => terminate(child, ended, 'SIGKILL'),
     ended,
   };
 }
@@ -133,7 +141,7 @@ function hasEnded(child: ChildProcess): boolean {
   return child.exitCode !== null || child.signalCode !== null;
 }
 
-async function end(
+async function terminate(
   child: ChildProcess,
   ended: Promise<unknown>,
   signal: 'SIGTERM' | 'SIGKILL',
@@ -145,17 +153,17 @@ async function end(
   clearTimeout(timer);
 }
 
-function obituary(place: AgentPlace, failure: Error | undefined): string {
-  return `agent ${place.name} ended: ${failure?.message ?? ''}\n${logOf(place)}`;
+function exitMessage(place: AgentPaths, failure: Error | undefined): string {
+  return `agent ${place.name} ended: ${failure?.message ?? ''}\n${logTail(place)}`;
 }
 
-function lateness(place: AgentPlace, found: AgentStatus | undefined): string {
-  const why = JSON.stringify(found?.waiting ?? 'it does not answer');
-  return `agent ${place.name} is not ready: ${found?.state} ${why}\n${logOf(place)}`;
+function notReadyMessage(place: AgentPaths, lastStatus: AgentStatus | undefined): string {
+  const reason = JSON.stringify(lastStatus?.waiting ?? 'it does not answer');
+  return `agent ${place.name} is not ready: ${lastStatus?.state} ${reason}\n${logTail(place)}`;
 }
 
 /** The end of what the agent logged. */
-export function logOf(place: AgentPlace): string {
+export function logTail(place: AgentPaths): string {
   try {
     return readFileSync(place.logFile, 'utf8').slice(-4000);
   } catch {
@@ -164,7 +172,7 @@ export function logOf(place: AgentPlace): string {
 }
 
 /** One request to the local API: a GET, or a POST if it has a body. */
-export function callLocalApi<T>({ runDir }: AgentPlace, path: string, body: unknown): Promise<T> {
+export function callLocalApi<T>({ runDir }: AgentPaths, path: string, body: unknown): Promise<T> {
   return new Promise((resolve, reject) => {
     const method = body === undefined ? 'GET' : 'POST';
     const headers = { 'content-type': 'application/json' };

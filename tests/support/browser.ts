@@ -17,7 +17,7 @@ export async function startBrowser(cleanup: Cleanup): Promise<Browser> {
 }
 
 /** The address of the page, with its token. The agent must have been started with `--ui`. */
-export function liveMapOf(node: TestNode): Promise<string> {
+export function liveMapUrl(node: TestNode): Promise<string> {
   return until('the agent has said where its live map is', () => {
     const log = readFileSync(node.place.logFile, 'utf8');
     return /the live map is at (http\S+\/)/.exec(log)?.[1];

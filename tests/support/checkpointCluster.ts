@@ -5,7 +5,7 @@ import { addressAt, formatAddress, prefixOf, sizeNumber } from '@hedgerow/core/a
 import type { Tuning } from '@hedgerow/core/cluster';
 import { type Agent, type AgentOptions, joinCluster } from '@hedgerow/node-agent';
 import type { Cleanup } from './cleanup.ts';
-import { found, quick, quickOptions, start, viewOf } from './embedded.ts';
+import { fastTuning, foundAndStart, quickOptions, serializedView, start } from './embedded.ts';
 import { freePort } from './freePort.ts';
 import { createHome } from './testNode.ts';
 import { until } from './until.ts';
@@ -26,14 +26,17 @@ export class CheckpointCluster {
   constructor(cleanup: Cleanup, tuning: Partial<Tuning> = {}) {
     this.#cleanup = cleanup;
     this.home = createHome(cleanup);
-    const short = { heartbeatMs: 500, syncMs: 500, checkpointEntries: 1, checkpointMs: 200 };
-    this.#tuning = { ...quick, ...short, ...tuning };
+    const shortTimers = { heartbeatMs: 500, syncMs: 500, checkpointEntries: 1, checkpointMs: 200 };
+    this.#tuning = { ...fastTuning, ...shortTimers, ...tuning };
   }
 
   /** Founds the cluster, adds these members, and waits until all have guardians. */
   async form(...names: readonly string[]): Promise<this> {
     const pool = 'default=10.70.0.0/16,block=28';
-    this.agents.set('alder', await found(this.#cleanup, await this.optionsOf('alder'), pool));
+    this.agents.set(
+      'alder',
+      await foundAndStart(this.#cleanup, await this.optionsOf('alder'), pool),
+    );
     for (const name of names) await this.join(name);
     if (names.length >= 2) await this.untilGuarded();
     return this;
@@ -123,12 +126,12 @@ export class CheckpointCluster {
   /** Adds entries until the founder has this many more checkpoints, then waits until all agree. */
   async advance(generations: number): Promise<void> {
     const alder = this.agent('alder');
-    const wanted = generationOf(alder) + generations;
-    await this.#until(`generation ${wanted} is made`, async () => {
+    const targetGeneration = generationOf(alder) + generations;
+    await this.#until(`generation ${targetGeneration} is made`, async () => {
       const { generation = 0, entries = 0, dueAt = 0 } = alder.status().checkpoint ?? {};
-      for (let left = generation < wanted ? dueAt - entries : 0; left > 0; left -= 1)
+      for (let left = generation < targetGeneration ? dueAt - entries : 0; left > 0; left -= 1)
         await this.request();
-      return generation >= wanted;
+      return generation >= targetGeneration;
     });
     await this.untilAgreed();
   }
@@ -137,13 +140,16 @@ export class CheckpointCluster {
   async untilAgreed(): Promise<void> {
     await this.#until('all agree', () => {
       const agents = [...this.agents.values()];
-      return new Set(agents.map((each) => each.status().checkpoint?.id + viewOf(each))).size === 1;
+      return (
+        new Set(agents.map((each) => each.status().checkpoint?.id + serializedView(each))).size ===
+        1
+      );
     });
   }
 
   /** A failure says how each agent is. */
-  async #until(what: string, condition: () => boolean | Promise<boolean>): Promise<void> {
-    await until(what, condition, 300_000).catch((error: Error) => {
+  async #until(label: string, condition: () => boolean | Promise<boolean>): Promise<void> {
+    await until(label, condition, 300_000).catch((error: Error) => {
       const lines = [...this.agents].map(([name, agent]) => {
         const { state, checkpoint, waiting, alarms } = agent.status();
         const messages = [...alarms, ...waiting].map(({ message }) => message);

@@ -2,7 +2,7 @@
 
 /** Things to undo. */
 export interface Cleanup {
-  add(what: string, undo: () => unknown): void;
+  add(label: string, undo: () => unknown): void;
   /** Undoes everything once; goes on after a failure and names all of them at the end. */
   run(): Promise<void>;
 }
@@ -11,8 +11,8 @@ export interface Cleanup {
 export function createCleanup(): Cleanup {
   const undos: { readonly what: string; readonly undo: () => unknown }[] = [];
   return {
-    add: (what, undo) => {
-      undos.push({ what, undo });
+    add: (label, undo) => {
+      undos.push({ what: label, undo });
     },
     async run() {
       const failures: string[] = [];

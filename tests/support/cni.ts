@@ -1,7 +1,7 @@
 // Calls CNI plugins as a container runtime does: one process per verb, the network's configuration on
 // standard input, the answer on standard output.
 
-import type { Prefix } from './agentProcess.ts';
+import type { CommandPrefix } from './agentProcess.ts';
 import { run } from './run.ts';
 
 /** Where plugins are: ours as built, those of Debian's containernetworking-plugins. */
@@ -22,7 +22,7 @@ export interface CniCall {
   /** Where a plugin looks for others. */
   readonly path?: string;
   /** Prepended to the command: enters the host's network namespace. */
-  readonly prefix?: Prefix;
+  readonly prefix?: CommandPrefix;
 }
 
 /** A plugin's answer. */
@@ -45,7 +45,7 @@ interface CniResult {
 /** Runs the plugin and reads its answer. Rejects when it cannot be run or answers no JSON. */
 export async function callCni(call: CniCall): Promise<CniAnswer> {
   const [command = call.plugin, ...args] = [...(call.prefix ?? []), call.plugin];
-  const ran = await run(command, args, {
+  const result = await run(command, args, {
     input: JSON.stringify(call.config),
     env: {
       CNI_COMMAND: call.verb,
@@ -56,12 +56,12 @@ export async function callCni(call: CniCall): Promise<CniAnswer> {
       ...(call.args === undefined ? {} : { CNI_ARGS: call.args }),
     },
   });
-  const { stderr, ms } = ran;
+  const { stderr, ms } = result;
   try {
-    const answer = ran.stdout.trim() === '' ? undefined : JSON.parse(ran.stdout);
-    return { ok: ran.code === 0, answer, stderr, ms };
+    const answer = result.stdout.trim() === '' ? undefined : JSON.parse(result.stdout);
+    return { ok: result.code === 0, answer, stderr, ms };
   } catch {
-    throw new Error(`${call.plugin} ${call.verb} answered no JSON: ${ran.stdout}\n${stderr}`);
+    throw new Error(`${call.plugin} ${call.verb} answered no JSON: ${result.stdout}\n${stderr}`);
   }
 }
 

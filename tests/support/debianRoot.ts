@@ -7,16 +7,16 @@ import { existsSync, mkdirSync, renameSync, rmSync, symlinkSync, writeFileSync }
 import { join } from 'node:path';
 import { reopenApt } from '../../scripts/setup/apt.mjs';
 import { cache } from '../../scripts/setup/paths.mjs';
-import { takeTurn } from './madeOnce.ts';
+import { acquireLock } from './madeOnce.ts';
 import { mustRun } from './run.ts';
 
 /** The root with these packages and all that they need. Needs root, `dpkg-deb` and a mirror. */
 export async function debianRoot(suite: string, packages: readonly string[]): Promise<string> {
-  const print = createHash('sha256').update(packages.join()).digest('hex').slice(0, 8);
-  const cachedRoot = join(cache, `debian-${suite}-${print}`);
+  const fingerprint = createHash('sha256').update(packages.join()).digest('hex').slice(0, 8);
+  const cachedRoot = join(cache, `debian-${suite}-${fingerprint}`);
   if (existsSync(cachedRoot)) return cachedRoot;
   const store = join(cache, `debian-${suite}-packages`);
-  const turn = await takeTurn(store);
+  const lock = await acquireLock(store);
   try {
     if (existsSync(cachedRoot)) return cachedRoot;
     const unpacked = await unpackMissing(store, suite, packages);
@@ -27,7 +27,7 @@ export async function debianRoot(suite: string, packages: readonly string[]): Pr
     renameSync(root, cachedRoot);
     return cachedRoot;
   } finally {
-    turn.close();
+    lock.close();
   }
 }
 
@@ -39,16 +39,16 @@ async function unpackMissing(
 ): Promise<readonly string[]> {
   const downloads = join(store, 'apt');
   const apt = await reopenApt(downloads, { type: 'deb', suite, arch: undefined });
-  const how = ['--print-uris', '--no-install-recommends', '--yes'];
-  const plan: string = await apt('install', ...how, '?essential', ...packages);
+  const flags = ['--print-uris', '--no-install-recommends', '--yes'];
+  const plan: string = await apt('install', ...flags, '?essential', ...packages);
   const archives = plan.match(/(?<=^'\S+' )\S+\.deb/gm);
   if (archives === null) throw new Error(`apt-get names no package to download:\n${plan}`);
   const missing = archives.filter((archive) => !existsSync(join(store, archive)));
   if (missing.length > 0) await apt('download', ...missing.map(nameAndVersion));
   for (const archive of missing) {
-    const aside = emptyFolder(join(store, 'unpacking'));
-    await mustRun('dpkg-deb', ['--extract', join(downloads, archive), aside]);
-    renameSync(aside, join(store, archive));
+    const tempDir = emptyFolder(join(store, 'unpacking'));
+    await mustRun('dpkg-deb', ['--extract', join(downloads, archive), tempDir]);
+    renameSync(tempDir, join(store, archive));
     rmSync(join(downloads, archive));
   }
   return archives.map((archive) => join(store, archive));

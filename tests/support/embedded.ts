@@ -12,10 +12,10 @@ import {
   joinCluster,
 } from '@hedgerow/node-agent';
 import type { Cleanup } from './cleanup.ts';
-import type { OnePer } from './processCluster.ts';
+import type { MappedTuple } from './processCluster.ts';
 
 /** Pauses of milliseconds, blocks as they are needed, and no limits on how many. */
-export const quick: Partial<Tuning> = {
+export const fastTuning: Partial<Tuning> = {
   lowFree: 2,
   highFree: 1000,
   reserveBlocks: 0,
@@ -40,12 +40,12 @@ export function quickOptions(home: string, name: string): AgentOptions {
     restMs: 1,
     // A pool of a test may overlap a network of this machine.
     holdDownProbe: 'off',
-    tuning: quick,
+    tuning: fastTuning,
   };
 }
 
 /** Makes a cluster and starts its first member. */
-export async function found(
+export async function foundAndStart(
   cleanup: Cleanup,
   options: AgentOptions,
   ...specs: string[]
@@ -56,7 +56,7 @@ export async function found(
 }
 
 /** Joins with a token and starts. */
-export async function enter(
+export async function joinAndStart(
   cleanup: Cleanup,
   options: AgentOptions,
   token: string,
@@ -71,13 +71,13 @@ export async function embedCluster<const Names extends readonly [string, ...stri
   [first, ...others]: Names,
   pools: readonly string[],
   optionsOf: (name: string) => AgentOptions,
-): Promise<OnePer<Names, Agent>> {
-  const founder = await found(cleanup, optionsOf(first), ...pools);
+): Promise<MappedTuple<Names, Agent>> {
+  const founder = await foundAndStart(cleanup, optionsOf(first), ...pools);
   must(await founder.untilReady());
   const agents = [founder];
   for (const name of others)
-    agents.push(await enter(cleanup, optionsOf(name), must(founder.createToken())));
-  return agents as OnePer<Names, Agent>;
+    agents.push(await joinAndStart(cleanup, optionsOf(name), must(founder.createToken())));
+  return agents as MappedTuple<Names, Agent>;
 }
 
 /** Starts a member; `cleanup` stops it. */
@@ -88,6 +88,6 @@ export async function start(cleanup: Cleanup, options: AgentOptions): Promise<Ag
 }
 
 /** The partitions of all pools as an agent sees them, as text: equal texts are equal views. */
-export function viewOf(agent: Agent): string {
+export function serializedView(agent: Agent): string {
   return JSON.stringify(agent.map().pools.map(({ pieces }) => pieces));
 }

@@ -4,11 +4,11 @@ import { join } from 'node:path';
 import type { Agent, AgentOptions } from '@hedgerow/node-agent';
 import type { Cleanup } from './cleanup.ts';
 import { type CniAnswer, callCni } from './cni.ts';
-import { found, quickOptions, start } from './embedded.ts';
+import { foundAndStart, quickOptions, start } from './embedded.ts';
 import { createHome, hedgerowIpam } from './testNode.ts';
 
 /** How one call differs from the usual. */
-interface Call {
+interface CallOptions {
   readonly network?: string;
   readonly netns?: string;
   /** `CNI_ARGS`. */
@@ -26,10 +26,10 @@ export interface EmbeddedNode {
   cni(
     verb: 'ADD' | 'DEL' | 'CHECK' | 'GC' | 'STATUS',
     container: string,
-    call?: Call,
+    call?: CallOptions,
   ): Promise<CniAnswer>;
   /** Stops the agent and starts another on the same directories. */
-  restart(over?: Partial<AgentOptions>): Promise<void>;
+  restart(overrides?: Partial<AgentOptions>): Promise<void>;
   /** `container address` of all that is held. */
   held(): readonly string[];
 }
@@ -38,13 +38,13 @@ export interface EmbeddedNode {
 export async function createEmbeddedNode(
   cleanup: Cleanup,
   pool: string,
-  over: Partial<AgentOptions> = {},
+  overrides: Partial<AgentOptions> = {},
 ): Promise<EmbeddedNode> {
   const home = createHome(cleanup);
-  const options = { ...quickOptions(home, 'a'), ...over };
+  const options = { ...quickOptions(home, 'a'), ...overrides };
   const runDir = options.runDir ?? join(home, 'a/run');
   const node: EmbeddedNode = {
-    agent: await found(cleanup, options, pool),
+    agent: await foundAndStart(cleanup, options, pool),
     options,
     runDir,
     cni(verb, containerId, { network = 'pods', netns, args, ipam = {}, more = {}, version } = {}) {
@@ -61,9 +61,9 @@ export async function createEmbeddedNode(
         ...(args === undefined ? {} : { args }),
       });
     },
-    async restart(changed = {}) {
+    async restart(newOptions = {}) {
       await node.agent.stop();
-      node.agent = await start(cleanup, { ...options, ...changed });
+      node.agent = await start(cleanup, { ...options, ...newOptions });
     },
     held: () => node.agent.addresses().map(({ container, address }) => `${container} ${address}`),
   };

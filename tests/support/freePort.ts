@@ -5,13 +5,13 @@ import { createSocket } from 'node:dgram';
 import { createServer } from 'node:net';
 
 /** Below the range from which systems take ports for outgoing connections, any of which could come first. */
-const first = 12_000;
-const end = 32_000;
+const firstPort = 12_000;
+const endPort = 32_000;
 
 /** A TCP port that is this process's own among all that ask here, for as long as the process lives. */
 export async function freePort(): Promise<number> {
   for (;;) {
-    const port = randomInt(first, end);
+    const port = randomInt(firstPort, endPort);
     if ((await reserve(port)) && (await isFree(port))) return port;
   }
 }

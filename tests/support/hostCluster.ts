@@ -13,7 +13,7 @@ import { createHome, createNode, type TestNode } from './testNode.ts';
 import { until } from './until.ts';
 
 /** Longer than a busy machine keeps a live agent from a heartbeat; as short as a test can wait. */
-export const timing: readonly string[] = [
+export const shortTimerFlags: readonly string[] = [
   ...['--heartbeat', '1s', '--reclaim-delay', '6s', '--rest', '10s'],
 ];
 
@@ -39,7 +39,7 @@ export interface HostCluster {
   addHost(): Promise<HostNode>;
 }
 
-/** Makes a cluster of one and lets the others join; resolves when all are ready. `options` win over `timing`. */
+/** Makes a cluster of one and lets the others join; resolves when all are ready. `options` win over `shortTimerFlags`. */
 export async function createHostCluster(
   cleanup: Cleanup,
   size: number,
@@ -68,19 +68,19 @@ async function addNode(
 ): Promise<HostNode> {
   const name = `n${at}`;
   const host = await lan.addHost(name, `192.0.2.${at}`);
-  const reachedAt = `/ip4/${host.address}/tcp/4710`;
-  const node = await createNode(cleanup, home, name, host.enter, reachedAt);
-  const made: HostNode = {
+  const listenAddress = `/ip4/${host.address}/tcp/4710`;
+  const node = await createNode(cleanup, home, name, host.enter, listenAddress);
+  const hostNode: HostNode = {
     name,
     node,
     host,
     id: '',
     agent: undefined as never,
     async start(...args) {
-      made.agent = node.start(...timing, ...options, ...args);
+      hostNode.agent = node.start(...shortTimerFlags, ...options, ...args);
     },
   };
-  return made;
+  return hostNode;
 }
 
 /** Copies a node's state directory, as a snapshot or a clone of its disk would. */
@@ -96,17 +96,17 @@ export async function cutOff({ host }: HostNode, ...others: readonly HostNode[])
     (hook) => `chain ${hook} { type filter hook ${hook} priority 0;
       ip ${hook === 'input' ? 'saddr' : 'daddr'} { ${addresses} } reject with tcp reset; }\n`,
   );
-  await inside(host, `${noCut}table ip cut { ${rules.join('')} }\n`);
+  await applyNftRules(host, `${clearPartitionRules}table ip cut { ${rules.join('')} }\n`);
 }
 
 /** Ends what `cutOff` began. */
 export async function heal({ host }: HostNode): Promise<void> {
-  await inside(host, noCut);
+  await applyNftRules(host, clearPartitionRules);
 }
 
-const noCut = 'table ip cut {}\ndelete table ip cut\n';
+const clearPartitionRules = 'table ip cut {}\ndelete table ip cut\n';
 
-async function inside(host: Host, input: string): Promise<void> {
+async function applyNftRules(host: Host, input: string): Promise<void> {
   const [command = 'ip', ...args] = [...host.enter, 'nft', '-f', '-'];
   await mustRun(command, args, { input });
 }
@@ -124,23 +124,23 @@ function mapLines({ pools }: AgentMap): readonly string[] {
  * Waits until the registers of these members agree that no address is owned twice. A member whose space was reclaimed
  * learns of it from the replicated set first, and shows the old holdings until it has read its own register.
  */
-export async function untilOwnedOnce(members: readonly HostNode[]): Promise<void> {
+export async function untilNoOverlaps(members: readonly HostNode[]): Promise<void> {
   await until('no address is owned twice', async () => {
-    const found = await ownedTwice(members);
+    const found = await findOverlaps(members);
     if (found.length > 0) throw new Error(found.join('; '));
     return true;
   });
 }
 
 /** Every pair of holdings that overlap, by the registers of these members. */
-async function ownedTwice(members: readonly HostNode[]): Promise<readonly string[]> {
-  const held = await Promise.all(
+async function findOverlaps(members: readonly HostNode[]): Promise<readonly string[]> {
+  const holdingsByNode = await Promise.all(
     members.map(async ({ name, agent }) => {
       const { pools } = await agent.status();
       return pools.flatMap(({ holdings }) => holdings.map(({ prefix }) => ({ name, prefix })));
     }),
   );
-  const all = held.flat();
+  const all = holdingsByNode.flat();
   return all.flatMap((one, at) =>
     all
       .slice(at + 1)
@@ -164,11 +164,11 @@ export async function untilGuardedByAllOthers(
 
 /** Owners of what a prefix has, by a map. */
 export function ownersOf(map: AgentMap, prefix: string): readonly string[] {
-  return [...new Set(piecesOf(map, prefix).map(({ owner }) => owner))];
+  return [...new Set(overlappingPieces(map, prefix).map(({ owner }) => owner))];
 }
 
 /** What of a map overlaps a prefix. */
-export function piecesOf({ pools }: AgentMap, prefix: string): readonly Piece[] {
+export function overlappingPieces({ pools }: AgentMap, prefix: string): readonly Piece[] {
   const pieces = pools.flatMap((pool) => pool.pieces);
   return pieces.filter((piece) => overlaps(prefixOf(piece.prefix), prefixOf(prefix)));
 }
@@ -177,7 +177,7 @@ export function piecesOf({ pools }: AgentMap, prefix: string): readonly Piece[] 
 export type Piece = AgentMap['pools'][number]['pieces'][number];
 
 /** The map that all of them have; waits until it is one. */
-export function untilOneMap(members: readonly HostNode[]): Promise<AgentMap> {
+export function untilMapsAgree(members: readonly HostNode[]): Promise<AgentMap> {
   return until('all have one map', async () => {
     const maps = await Promise.all(members.map(({ agent }) => agent.map()));
     const texts = new Set(maps.map((map) => mapLines(map).join('\n')));

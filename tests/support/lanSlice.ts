@@ -4,11 +4,11 @@ import type { AgentStatus } from './agentProcess.ts';
 import type { Cleanup } from './cleanup.ts';
 import { addressOf, type CniAnswer, callCni } from './cni.ts';
 import { createNodes, formCluster, numberedNames, startReady } from './processCluster.ts';
-import { hedgerowIpam, networkOf, type TestNode } from './testNode.ts';
+import { hedgerowIpam, networkConfig, type TestNode } from './testNode.ts';
 import { until } from './until.ts';
 
 /** A container that has an address. */
-interface Started {
+interface RunningContainer {
   readonly node: TestNode;
   readonly id: string;
   readonly address: string;
@@ -27,24 +27,24 @@ export async function startSlice(
 }
 
 /** Plays the whole story. Resolves to the duration of each successful ADD, in milliseconds. */
-export async function useUpSlice(
+export async function exhaustSlice(
   nodes: readonly TestNode[],
   addresses: number,
 ): Promise<readonly number[]> {
   const durations: number[] = [];
   let seed = 1;
-  const pick = (among: readonly TestNode[]): TestNode => {
+  const pick = (candidates: readonly TestNode[]): TestNode => {
     seed = (seed * 48_271) % 2_147_483_647;
-    return among[seed % among.length] as TestNode;
+    return candidates[seed % candidates.length] as TestNode;
   };
-  async function start(node: TestNode, id: string): Promise<Started> {
+  async function start(node: TestNode, id: string): Promise<RunningContainer> {
     const startMs = performance.now();
     const answer = await node.cni('ADD', id);
     durations.push(performance.now() - startMs);
     expect(answer.ok, JSON.stringify(answer)).toBe(true);
     return { node, id, address: addressOf(answer) };
   }
-  const running: Started[] = [];
+  const running: RunningContainer[] = [];
   while (running.length < addresses) {
     const ids = Array.from(
       { length: Math.min(3, addresses - running.length) },
@@ -77,12 +77,12 @@ async function expectFull(node: TestNode): Promise<void> {
 
 /** CNI STATUS on a node. */
 export function cniStatus({ place }: TestNode): Promise<CniAnswer> {
-  const config = { ...networkOf(place.runDir), cniVersion: '1.1.0' };
+  const config = { ...networkConfig(place.runDir), cniVersion: '1.1.0' };
   return callCni({ plugin: hedgerowIpam, verb: 'STATUS', containerId: '', config });
 }
 
 /** Resolves once the node is ready, has no alarm and waits for nothing. */
-export async function untilCalm(node: TestNode): Promise<void> {
+export async function untilHealthy(node: TestNode): Promise<void> {
   await until(`${node.place.name} is ready and waits for nothing`, async () => {
     const { state, waiting, alarms } = await node.ask<AgentStatus>('/v1/status');
     return state === 'ready' && waiting.length + alarms.length === 0;

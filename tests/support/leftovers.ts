@@ -6,7 +6,7 @@ import { randomUUID } from 'node:crypto';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 
-const MARK = 'TEST_RUN_OF_HEDGEROW';
+const MARKER_VARIABLE = 'TEST_RUN_OF_HEDGEROW';
 const GRACE_MS = 20_000;
 
 /** A process that carries a mark. */
@@ -17,16 +17,16 @@ export interface Leftover {
 
 /** Called by vitest once before all tests; what it returns is called once after them. */
 export default function setup(): () => Promise<void> {
-  const marker = `${MARK}=${randomUUID()}`;
-  process.env[MARK] = marker.slice(MARK.length + 1);
+  const marker = `${MARKER_VARIABLE}=${randomUUID()}`;
+  process.env[MARKER_VARIABLE] = marker.slice(MARKER_VARIABLE.length + 1);
   return async () => {
     // The kernel may still be ending the processes of the last worker's namespace.
     const deadline = Date.now() + GRACE_MS;
     while (leftovers(marker).length > 0 && Date.now() < deadline) await sleep(100);
-    const left = leftovers(marker);
-    for (const { pid } of left) kill(pid);
-    if (left.length === 0) return;
-    const list = left.map(({ pid, command }) => `  ${pid} ${command}`).join('\n');
+    const remaining = leftovers(marker);
+    for (const { pid } of remaining) kill(pid);
+    if (remaining.length === 0) return;
+    const list = remaining.map(({ pid, command }) => `  ${pid} ${command}`).join('\n');
     throw new Error(`tests left these processes behind, which were ended now:\n${list}`);
   };
 }
@@ -41,11 +41,11 @@ export function leftovers(marker: string): readonly Leftover[] {
       pid: Number(name),
       command: read(name, 'cmdline').replaceAll('\0', ' ').trim(),
     }))
-    .filter(({ pid, command }) => pid !== process.pid && isOurs(command));
+    .filter(({ pid, command }) => pid !== process.pid && isTestProcess(command));
 }
 
 /** A zombie has no command line any more; vitest ends its workers and its watchdog by itself. */
-function isOurs(command: string): boolean {
+function isTestProcess(command: string): boolean {
   return command !== '' && !/\bvitest\b/.test(command);
 }
 

@@ -17,22 +17,22 @@ export async function createSite(cleanup: ReturnType<typeof createCleanup>) {
   const volume = (at: number) => join(home, `${at}`);
 
   /** Begins to open a replica. `stop` aborts or closes it. */
-  function begin(at: number, more: Partial<IpamOptions> = {}) {
-    const stopping = new AbortController();
+  function begin(at: number, overrides: Partial<IpamOptions> = {}) {
+    const stopController = new AbortController();
     const lines: string[] = [];
-    const note = (_: object, line: string) => void lines.push(line);
+    const recordLine = (_: object, line: string) => void lines.push(line);
     const result = openIpam({
       stateDir: volume(at),
       pools: ['vpn=10.218.0.0/24'],
       replicas: entries.slice(0, 3),
       secret,
       tuning: { heartbeatMs: 1_000 },
-      signal: stopping.signal,
-      log: { debug() {}, info: note, warn: note, error: note },
-      ...more,
+      signal: stopController.signal,
+      log: { debug() {}, info: recordLine, warn: recordLine, error: recordLine },
+      ...overrides,
     });
     async function stop() {
-      stopping.abort();
+      stopController.abort();
       const opened = await result;
       if (opened.ok) await opened.value.close();
     }
@@ -42,8 +42,8 @@ export async function createSite(cleanup: ReturnType<typeof createCleanup>) {
     return { result, stop, says };
   }
 
-  const open = async (at: number, more?: Partial<IpamOptions>) =>
-    must(await begin(at, more).result);
+  const open = async (at: number, overrides?: Partial<IpamOptions>) =>
+    must(await begin(at, overrides).result);
   return {
     entries,
     volume,
@@ -55,7 +55,7 @@ export async function createSite(cleanup: ReturnType<typeof createCleanup>) {
 }
 
 /** Waits until exactly these replicas are the members and the voters, as each of them sees it. */
-export async function untilOnly(...replicas: readonly Ipam[]): Promise<void> {
+export async function untilMembersAre(...replicas: readonly Ipam[]): Promise<void> {
   const text = (ids: readonly string[] = []) => ids.toSorted().join();
   const wanted = text(replicas.map(({ id }) => id));
   await until(`only ${replicas.length} replicas remain`, () =>

@@ -11,16 +11,16 @@ import { until } from './until.ts';
  * The folder for this name and these inputs, filled by `make` unless that was done before. It is made in place, because programs
  * may record their own path, and marked when it is complete.
  */
-export async function madeOnce(
+export async function cachedFolder(
   name: string,
   inputs: readonly string[],
   make: (folder: string) => Promise<void>,
 ): Promise<string> {
-  const print = createHash('sha256').update(inputs.join()).digest('hex').slice(0, 8);
-  const folder = join(cache, 'tools', `${name}-${print}`);
+  const fingerprint = createHash('sha256').update(inputs.join()).digest('hex').slice(0, 8);
+  const folder = join(cache, 'tools', `${name}-${fingerprint}`);
   const completeMarker = join(folder, '.complete');
   if (existsSync(completeMarker)) return folder;
-  const turn = await takeTurn(folder);
+  const lock = await acquireLock(folder);
   try {
     if (existsSync(completeMarker)) return folder;
     rmSync(folder, { recursive: true, force: true });
@@ -29,12 +29,12 @@ export async function madeOnce(
     writeFileSync(completeMarker, '');
     return folder;
   } finally {
-    turn.close();
+    lock.close();
   }
 }
 
 /** A lock between processes: an abstract socket, whose name is free again when its owner ends in whatever way. */
-export function takeTurn(name: string): Promise<Server> {
+export function acquireLock(name: string): Promise<Server> {
   const listen = (): Promise<Server | false> =>
     new Promise((resolve) => {
       const server = createServer();

@@ -2,7 +2,7 @@
 // so that the machine's own network is never touched.
 
 import { randomBytes } from 'node:crypto';
-import type { Prefix } from './agentProcess.ts';
+import type { CommandPrefix } from './agentProcess.ts';
 import type { Cleanup } from './cleanup.ts';
 import { mustRun, run } from './run.ts';
 
@@ -12,7 +12,7 @@ export interface Namespace {
   /** For `CNI_NETNS`. */
   readonly path: string;
   /** Prepended to a command: runs it inside. */
-  readonly enter: Prefix;
+  readonly enter: CommandPrefix;
 }
 
 /** A namespace that plays a host: one interface `eth0` on the common link. */
@@ -56,9 +56,9 @@ export async function createLan(cleanup: Cleanup): Promise<Lan> {
 export async function addNamespace(name: string, cleanup: Cleanup): Promise<Namespace> {
   await mustRun('ip', ['netns', 'add', name]);
   cleanup.add(`namespace ${name}`, () => removeNamespace(name));
-  const made = { name, path: `/var/run/netns/${name}`, enter: ['ip', 'netns', 'exec', name] };
-  await ip(made, ['link', 'set', 'lo', 'up']);
-  return made;
+  const namespace = { name, path: `/var/run/netns/${name}`, enter: ['ip', 'netns', 'exec', name] };
+  await ip(namespace, ['link', 'set', 'lo', 'up']);
+  return namespace;
 }
 
 /** Safe to repeat. */
@@ -73,7 +73,7 @@ export async function ip(namespace: Namespace, args: readonly string[]): Promise
 }
 
 /** True when one echo request from inside the namespace is answered within a second. */
-export async function pings(from: Namespace, address: string): Promise<boolean> {
+export async function canPing(from: Namespace, address: string): Promise<boolean> {
   const [command = 'ping', ...args] = [...from.enter, 'ping', '-c', '1', '-W', '1', address];
   return (await run(command, args)).code === 0;
 }

@@ -9,22 +9,22 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
-import type { Prefix } from './agentProcess.ts';
+import type { CommandPrefix } from './agentProcess.ts';
 import type { Cleanup } from './cleanup.ts';
 import type { Namespace } from './namespaces.ts';
-import { mustRun, type Ran, type RunOptions, run } from './run.ts';
+import { mustRun, type RunOptions, type RunResult, run } from './run.ts';
 
 /** A host of its own. */
 export interface PrivateHost {
   /** Prepended to a command: runs it on the host. Ending what it started ends the command too. */
-  readonly enter: Prefix;
+  readonly enter: CommandPrefix;
   /** A directory on the host that is kept in memory, under a path that is unique outside too. */
   readonly scratch: string;
   /** The path by which a path of the host is reached from outside. */
   outside(path: string): string;
-  run(command: string, args: readonly string[], options?: RunOptions): Promise<Ran>;
+  run(command: string, args: readonly string[], options?: RunOptions): Promise<RunResult>;
   /** Like `run`; rejects when the command fails. */
-  must(command: string, args: readonly string[], options?: RunOptions): Promise<Ran>;
+  must(command: string, args: readonly string[], options?: RunOptions): Promise<RunResult>;
   /** Writes a file on the host, with the directories above it. */
   write(path: string, text: string, mode?: string): Promise<void>;
   /**
@@ -44,7 +44,7 @@ export interface PrivateHostOptions {
   readonly root?: string;
 }
 
-const LAY_RUN = `
+const MOUNT_RUN_SCRIPT = `
 mount -t tmpfs -o mode=755 tmpfs /run
 mkdir /run/lock /run/hedgerow
 mount --bind "$run" /run/hedgerow
@@ -55,7 +55,7 @@ mount --bind "$run" /run/hedgerow
  * runtimes and we keep there. /run/hedgerow is the run directory of the test's node. It says its process id, and
  * ends, with everything on the host, when its standard input does: also when the test is killed.
  */
-const FIRST_PROCESS = `
+const INIT_SCRIPT = `
 set -eu
 own=$1 run=$2
 read -r pid rest </proc/self/stat
@@ -84,7 +84,7 @@ without() {
 without /opt cni
 without /var/lib 'cni containers containerd docker hedgerow'
 mkdir -p /opt/cni/bin
-${LAY_RUN}
+${MOUNT_RUN_SCRIPT}
 mount -t cgroup2 cgroup2 /sys/fs/cgroup
 ip link set lo up
 echo "$pid"
@@ -109,7 +109,7 @@ done 2>/dev/null
 ! command -v nft >/dev/null || nft flush ruleset
 umount -l /run
 find "$run" -mindepth 1 -delete
-${LAY_RUN}
+${MOUNT_RUN_SCRIPT}
 ip -o link show | while IFS=': ' read -r index name rest; do
   case $name in lo | eth0*) ;; *) ip link delete "\${name%@*}" 2>/dev/null || : ;; esac
 done
@@ -138,11 +138,11 @@ pivot_root . mnt
 exec chroot . sh -c 'umount -l /mnt && exec "$@"' enter "$@"
 `;
 
-const tree = fileURLToPath(new URL('../..', import.meta.url)).replace(/\/$/, '');
+const repoRoot = fileURLToPath(new URL('../..', import.meta.url)).replace(/\/$/, '');
 
 const NAMESPACES = ['--mount', '--net', '--pid', '--cgroup', '--uts', '--time'];
 /** A host has been up for two days, and this machine perhaps for a minute: see timePasses.ts. */
-const UP = ['--boottime', '172800'];
+const UPTIME_FLAGS = ['--boottime', '172800'];
 const SBIN = '/usr/local/sbin:/usr/sbin:/sbin';
 
 /** Makes a host whose /run/hedgerow is `runDir`, an existing directory. Needs root. */
@@ -154,31 +154,44 @@ export async function createPrivateHost(
   const scratch = mkdtempSync(join(tmpdir(), 'hedgerow-host-'));
   // Never recursive: were the host still there, this would fail and remove nothing.
   cleanup.add(scratch, () => rmdirSync(scratch));
-  const own = NAMESPACES.filter((flag) => on === undefined || flag !== '--net');
-  const flags = [...own, ...UP, '--propagation', 'private', '--fork', '--kill-child'];
-  const first = ['sh', '-c', FIRST_PROCESS, 'host', scratch, runDir, name];
-  const places = [root ?? '', scratch, tree, dirname(process.execPath)];
-  const inRoot = root === undefined ? [] : ['sh', '-c', ENTER_ROOT, 'root', ...places];
-  const [command = '', ...args] = [...(on?.enter ?? []), 'unshare', ...flags, ...inRoot, ...first];
+  const namespaceFlags = NAMESPACES.filter((flag) => on === undefined || flag !== '--net');
+  const flags = [
+    ...namespaceFlags,
+    ...UPTIME_FLAGS,
+    '--propagation',
+    'private',
+    '--fork',
+    '--kill-child',
+  ];
+  const initCommand = ['sh', '-c', INIT_SCRIPT, 'host', scratch, runDir, name];
+  const scriptPaths = [root ?? '', scratch, repoRoot, dirname(process.execPath)];
+  const inRoot = root === undefined ? [] : ['sh', '-c', ENTER_ROOT, 'root', ...scriptPaths];
+  const [command = '', ...args] = [
+    ...(on?.enter ?? []),
+    'unshare',
+    ...flags,
+    ...inRoot,
+    ...initCommand,
+  ];
   const child = spawn(command, args, { env: hostEnv() });
   const closed = new Promise<void>((resolve) => child.once('close', () => resolve()));
-  cleanup.add(`host ${scratch}`, () => end(child, closed));
-  const pid = await pidOf(child);
+  cleanup.add(`host ${scratch}`, () => stopHost(child, closed));
+  const pid = await readInitPid(child);
   // Its parent's death ends a command, as the process that enters passes no signal on.
   const enter = ['nsenter', '--target', pid, ...NAMESPACES, 'setpriv', '--pdeathsig', 'KILL'];
   const env = hostEnv();
-  const arranged = (command: string, args: readonly string[], options: RunOptions = {}) =>
+  const toRunArguments = (command: string, args: readonly string[], options: RunOptions = {}) =>
     [
       enter[0] as string,
       [...enter.slice(1), command, ...args],
       { ...options, env: { ...env, ...options.env } },
     ] as const;
-  const must: PrivateHost['must'] = (...call) => mustRun(...arranged(...call));
+  const must: PrivateHost['must'] = (...call) => mustRun(...toRunArguments(...call));
   return {
     enter,
     scratch,
     outside: (path) => `/proc/${pid}/root${path}`,
-    run: (...call) => run(...arranged(...call)),
+    run: (...call) => run(...toRunArguments(...call)),
     must,
     async write(path, text, mode = '644') {
       const script = 'mkdir -p "$(dirname "$1")" && cat >"$1" && chmod "$2" "$1"';
@@ -195,7 +208,7 @@ function hostEnv(): Record<string, string> {
 }
 
 /** What process 1 says once the host is ready. */
-function pidOf(child: ChildProcess): Promise<string> {
+function readInitPid(child: ChildProcess): Promise<string> {
   return new Promise((resolve, reject) => {
     let stderr = '';
     child.stderr?.setEncoding('utf8').on('data', (chunk: string) => {
@@ -207,7 +220,7 @@ function pidOf(child: ChildProcess): Promise<string> {
   });
 }
 
-async function end(child: ChildProcess, closed: Promise<void>): Promise<void> {
+async function stopHost(child: ChildProcess, closed: Promise<void>): Promise<void> {
   child.stdin?.end();
   const timer = setTimeout(() => child.kill('SIGKILL'), 10_000);
   await closed;

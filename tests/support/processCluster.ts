@@ -9,13 +9,15 @@ import { until } from './until.ts';
 type Host = TestNode | { readonly node: TestNode };
 
 /** One value for each item of a list. A tuple keeps its length. */
-export type OnePer<List extends readonly unknown[], Value> = { readonly [At in keyof List]: Value };
+export type MappedTuple<List extends readonly unknown[], Value> = {
+  readonly [At in keyof List]: Value;
+};
 
-interface Formed<Hosts extends readonly unknown[], Started> {
+interface FormedCluster<Hosts extends readonly unknown[], Started> {
   /** The join token that `init` printed. */
   readonly token: string;
   /** What `start` resolved to. */
-  readonly started: OnePer<Hosts, Started>;
+  readonly started: MappedTuple<Hosts, Started>;
 }
 
 const nodeOf = (host: Host): TestNode => ('node' in host ? host.node : host);
@@ -29,7 +31,7 @@ export async function formCluster<const Hosts extends readonly Host[], Started>(
   args: readonly string[],
   start: (host: Hosts[number]) => Promise<Started>,
   order: 'one by one' | 'at once' = 'one by one',
-): Promise<Formed<Hosts, Started>> {
+): Promise<FormedCluster<Hosts, Started>> {
   const [first, ...others] = hosts;
   if (first === undefined) throw new Error('a cluster needs a host');
   const token = await nodeOf(first).init(...args);
@@ -38,7 +40,7 @@ export async function formCluster<const Hosts extends readonly Host[], Started>(
     for (const host of group) await nodeOf(host).join(token);
     started.push(...(await Promise.all(group.map((host) => start(host)))));
   }
-  return { token, started: started as OnePer<Hosts, Started> };
+  return { token, started: started as MappedTuple<Hosts, Started> };
 }
 
 /** Starts the host's agent with these options, and waits until it is ready. */
@@ -53,9 +55,9 @@ export function createNodes<const Names extends readonly string[]>(
   cleanup: Cleanup,
   names: Names,
   home: string = createHome(cleanup),
-): Promise<OnePer<Names, TestNode>> {
+): Promise<MappedTuple<Names, TestNode>> {
   const nodes = Promise.all(names.map((name) => createNode(cleanup, home, name)));
-  return nodes as Promise<OnePer<Names, TestNode>>;
+  return nodes as Promise<MappedTuple<Names, TestNode>>;
 }
 
 /** The names n0, n1 and so on. */

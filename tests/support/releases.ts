@@ -26,7 +26,7 @@ export function hasCommit(commit: string): boolean {
 }
 
 /** What to do about that. */
-export function noHistory(commit: string): string {
+export function missingReleaseMessage(commit: string): string {
   return `needs the release ${commit} from the git history, which this tree lacks (in a shallow clone: git fetch --unshallow)`;
 }
 
@@ -53,7 +53,7 @@ const script = `
 export async function releaseBuild(commit: string): Promise<ReleaseBuild> {
   const tree = join(cache, 'releases', commit);
   if (!existsSync(join(tree, '.built'))) {
-    if (!hasCommit(commit)) throw new Error(`This ${noHistory(commit)}.`);
+    if (!hasCommit(commit)) throw new Error(`This ${missingReleaseMessage(commit)}.`);
     mkdirSync(join(cache, 'releases'), { recursive: true });
     const shell = ['bash', '-e', '-o', 'pipefail', '-c', script, 'build-release'];
     const args = [`${tree}.lock`, ...shell, root, commit, tree, process.execPath];

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { type Machine, missing, requires } from './requires.ts';
+import { findUnmetNeed, type Machine, requires } from './requires.ts';
 
 const bare: Machine = {
   isRoot: false,
@@ -16,18 +16,18 @@ const full: Machine = {
 
 describe('missing()', () => {
   it("returns nothing if the machine meets all of a test's requirements", () => {
-    expect(missing({ root: true, binaries: ['ip'], netns: true }, full)).toBeUndefined();
-    expect(missing({}, bare)).toBeUndefined();
+    expect(findUnmetNeed({ root: true, binaries: ['ip'], netns: true }, full)).toBeUndefined();
+    expect(findUnmetNeed({}, bare)).toBeUndefined();
   });
 
   it('names what is missing and the package that has it', () => {
-    expect(missing({ root: true }, bare)).toBe('needs root');
-    expect(missing({ binaries: ['nft'] }, bare)).toBe('needs nft (Debian: nftables)');
-    expect(missing({ binaries: ['/usr/lib/cni/ptp'] }, bare)).toContain(
+    expect(findUnmetNeed({ root: true }, bare)).toBe('needs root');
+    expect(findUnmetNeed({ binaries: ['nft'] }, bare)).toBe('needs nft (Debian: nftables)');
+    expect(findUnmetNeed({ binaries: ['/usr/lib/cni/ptp'] }, bare)).toContain(
       'containernetworking-plugins',
     );
-    expect(missing({ netns: true }, bare)).toContain('network namespaces');
-    expect(missing({ asked: 'DEBIAN_13' }, bare)).toBe('runs when asked to, by DEBIAN_13=1');
+    expect(findUnmetNeed({ netns: true }, bare)).toContain('network namespaces');
+    expect(findUnmetNeed({ asked: 'DEBIAN_13' }, bare)).toBe('runs when asked to, by DEBIAN_13=1');
   });
 });
 

@@ -4,7 +4,7 @@
 import { spawnSync } from 'node:child_process';
 import { accessSync, constants } from 'node:fs';
 import { isAbsolute, join } from 'node:path';
-import { hasCommit, noHistory } from './releases.ts';
+import { hasCommit, missingReleaseMessage } from './releases.ts';
 
 /** Needs of a test file. */
 export interface Needs {
@@ -20,7 +20,7 @@ export interface Needs {
   readonly release?: string;
 }
 
-/** What this machine offers; a test of `missing` makes up its own. */
+/** What this machine offers; a test of `findUnmetNeed` makes up its own. */
 export interface Machine {
   readonly isRoot: boolean;
   has(binary: string): boolean;
@@ -67,10 +67,10 @@ const PACKAGES: Readonly<Record<string, string>> = {
  * The reason why these needs are not met here, or undefined. Use: `describe.skipIf(requires({ root: true }))`.
  * Prints the reason; throws it in CI.
  */
-export function requires(needs: Needs, here: Machine = machine()): string | undefined {
-  const reason = missing(needs, here);
+export function requires(needs: Needs, host: Machine = thisMachine()): string | undefined {
+  const reason = findUnmetNeed(needs, host);
   if (reason === undefined) return undefined;
-  const isFatal = process.env['TESTS_MAY_NOT_SKIP'] === '1' && !reason.startsWith(NOT_ASKED);
+  const isFatal = process.env['TESTS_MAY_NOT_SKIP'] === '1' && !reason.startsWith(OPT_IN_MESSAGE);
   if (isFatal) throw new Error(`CI must not skip this: ${reason}`);
   process.stderr.write(`skipped: ${reason}\n`);
   return reason;
@@ -78,19 +78,20 @@ export function requires(needs: Needs, here: Machine = machine()): string | unde
 
 const NO_NETNS = 'needs network namespaces, which this machine forbids';
 const NO_CONDA = 'needs micromamba, to download programs from conda-forge';
-const NOT_ASKED = 'runs when asked to, by';
+const OPT_IN_MESSAGE = 'runs when asked to, by';
 
 /** Pure part of `requires`: the first need that a machine does not meet, in words. */
-export function missing(needs: Needs, here: Machine): string | undefined {
+export function findUnmetNeed(needs: Needs, host: Machine): string | undefined {
   const { asked } = needs;
-  if (asked !== undefined && !here.isAsked(asked)) return `${NOT_ASKED} ${asked}=1`;
-  if (needs.root && !here.isRoot) return 'needs root';
-  const absent = needs.binaries?.find((binary) => !here.has(binary));
+  if (asked !== undefined && !host.isAsked(asked)) return `${OPT_IN_MESSAGE} ${asked}=1`;
+  if (needs.root && !host.isRoot) return 'needs root';
+  const absent = needs.binaries?.find((binary) => !host.has(binary));
   if (absent === 'micromamba') return NO_CONDA;
   if (absent !== undefined) return `needs ${absent} (Debian: ${packageOf(absent)})`;
   const { release } = needs;
-  if (release !== undefined && here.hasCommit?.(release) !== true) return noHistory(release);
-  if (needs.netns && !here.canMakeNetns()) return NO_NETNS;
+  if (release !== undefined && host.hasCommit?.(release) !== true)
+    return missingReleaseMessage(release);
+  if (needs.netns && !host.canMakeNetns()) return NO_NETNS;
   return undefined;
 }
 
@@ -100,7 +101,7 @@ function packageOf(binary: string): string {
 }
 
 /** This machine. */
-export function machine(): Machine {
+export function thisMachine(): Machine {
   return {
     isRoot: process.getuid?.() === 0,
     has: (binary) => paths(binary).some(isExecutable),

@@ -3,7 +3,7 @@
 import { spawn } from 'node:child_process';
 
 /** The outcome of a program. */
-export interface Ran {
+export interface RunResult {
   readonly code: number;
   readonly stdout: string;
   readonly stderr: string;
@@ -23,9 +23,9 @@ export function run(
   command: string,
   args: readonly string[],
   { input = '', env, timeoutMs = 60_000 }: RunOptions = {},
-): Promise<Ran> {
+): Promise<RunResult> {
   return new Promise((resolve, reject) => {
-    const started = performance.now();
+    const startMs = performance.now();
     const child = spawn(command, [...args], {
       env: { ...process.env, ...env },
       timeout: timeoutMs,
@@ -46,7 +46,7 @@ export function run(
     child.on('error', reject);
     child.on('close', (code, signal) => {
       if (code === null) reject(new Error(`${command} ${args.join(' ')}: ended by ${signal}`));
-      else resolve({ code, stdout, stderr, ms: performance.now() - started });
+      else resolve({ code, stdout, stderr, ms: performance.now() - startMs });
     });
   });
 }
@@ -56,9 +56,9 @@ export async function mustRun(
   command: string,
   args: readonly string[],
   options?: RunOptions,
-): Promise<Ran> {
-  const ran = await run(command, args, options);
-  if (ran.code === 0) return ran;
-  const output = (ran.stderr || ran.stdout).trim();
-  throw new Error(`${command} ${args.join(' ')}: exit code ${ran.code}\n${output}`);
+): Promise<RunResult> {
+  const result = await run(command, args, options);
+  if (result.code === 0) return result;
+  const output = (result.stderr || result.stdout).trim();
+  throw new Error(`${command} ${args.join(' ')}: exit code ${result.code}\n${output}`);
 }

@@ -4,8 +4,8 @@ import type { Random } from '@hedgerow/core/testing';
 
 /** Returns a shuffled copy. */
 export function shuffled<T>(items: readonly T[], random: Random): T[] {
-  const left = [...items];
-  return items.flatMap(() => left.splice(random.below(left.length), 1));
+  const remaining = [...items];
+  return items.flatMap(() => remaining.splice(random.below(remaining.length), 1));
 }
 
 /** Returns one of the items. The list must not be empty. */

@@ -24,7 +24,7 @@ export async function mountSmallDisk(
 }
 
 /** Fills a small disk to its last block. Returns the file to remove. */
-export function fillUp(directory: string): string {
+export function fillDisk(directory: string): string {
   const ballast = join(directory, 'ballast');
   const { blocks, bsize } = statfsSync(directory);
   try {

@@ -22,7 +22,7 @@ export async function shellIn({ name }: Namespace, script: string): Promise<stri
 }
 
 /** A script that enables forwarding in both families. */
-export const forward = 'sysctl -qw net.ipv4.ip_forward=1 net.ipv6.conf.all.forwarding=1';
+export const enableForwarding = 'sysctl -qw net.ipv4.ip_forward=1 net.ipv6.conf.all.forwarding=1';
 
 /** Makes the router, whose filter is the chain `inet cloud forward`. Needs root, `ip` and `nft`. */
 export async function createSubnets(cleanup: Cleanup): Promise<Subnets> {
@@ -31,7 +31,7 @@ export async function createSubnets(cleanup: Cleanup): Promise<Subnets> {
   const router = await add('router');
   await shellIn(
     router,
-    `${forward}
+    `${enableForwarding}
     nft 'add table inet cloud
       add chain inet cloud forward { type filter hook forward priority 0; policy drop; }
       add rule inet cloud forward ip saddr 198.18.0.0/16 ip daddr 198.18.0.0/16 accept'`,

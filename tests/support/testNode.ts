@@ -6,16 +6,16 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import {
-  type AgentPlace,
+  type AgentPaths,
   type AgentProcess,
+  type CommandPrefix,
   callLocalApi,
-  type Prefix,
   startAgent,
 } from './agentProcess.ts';
 import type { Cleanup } from './cleanup.ts';
 import { type CniAnswer, callCni } from './cni.ts';
 import { freePort } from './freePort.ts';
-import { mustRun, type Ran, run } from './run.ts';
+import { mustRun, type RunResult, run } from './run.ts';
 
 const binaries = fileURLToPath(new URL('../../dist/bin', import.meta.url));
 /** The agent and command line, as built. */
@@ -51,13 +51,13 @@ export interface CniOptions {
 
 /** A node of a test. */
 export interface TestNode {
-  readonly place: AgentPlace;
+  readonly place: AgentPaths;
   /** Where it listens, a multiaddr. */
   readonly address: string;
   /** Replaces the programs for all later calls, as a package manager does: a running agent stays what it is. */
   install(programs: Partial<Programs>): void;
   /** Runs `hedgerow` with these arguments and the node's directories, and resolves whatever its exit code. */
-  cli(...args: readonly string[]): Promise<Ran>;
+  cli(...args: readonly string[]): Promise<RunResult>;
   /** Like `cli` with `--json`; rejects when it fails. */
   json<T>(...args: readonly string[]): Promise<T>;
   /** A GET of the running agent's local API. Poll with this: it starts no program. */
@@ -71,23 +71,24 @@ export interface TestNode {
 
 /**
  * Creates a node below `home` with empty directories. Its networked commands run behind `prefix`. It listens at
- * `reachedAt`: by default a free port of loopback, and with '' the agent's default address.
+ * `listenAddress`: by default a free port of loopback, and with '' the agent's default address.
  */
 export async function createNode(
   cleanup: Cleanup,
   home: string,
   name: string,
-  prefix: Prefix = [],
-  reachedAt?: string,
+  prefix: CommandPrefix = [],
+  listenAddress?: string,
 ): Promise<TestNode> {
   const stateDir = join(home, name, 'state');
   const runDir = join(home, name, 'run');
-  const place: AgentPlace = { name, stateDir, runDir, logFile: join(home, `${name}.log`), prefix };
-  const address = reachedAt ?? `/ip4/127.0.0.1/tcp/${await freePort()}`;
-  const where = ['--state', stateDir, '--run', runDir];
-  const reached = address === '' ? [] : ['--listen', address, '--advertise', address];
+  const place: AgentPaths = { name, stateDir, runDir, logFile: join(home, `${name}.log`), prefix };
+  const address = listenAddress ?? `/ip4/127.0.0.1/tcp/${await freePort()}`;
+  const directoryFlags = ['--state', stateDir, '--run', runDir];
+  const addressFlags = address === '' ? [] : ['--listen', address, '--advertise', address];
   let { hedgerow, hedgerowIpam } = thisBuild;
-  const cli = (...args: readonly string[]): Promise<Ran> => run(hedgerow, [...args, ...where]);
+  const cli = (...args: readonly string[]): Promise<RunResult> =>
+    run(hedgerow, [...args, ...directoryFlags]);
   return {
     place,
     address,
@@ -97,17 +98,22 @@ export async function createNode(
     },
     cli,
     async json(...args) {
-      return JSON.parse((await mustRun(hedgerow, [...args, ...where, '--json'])).stdout);
+      return JSON.parse((await mustRun(hedgerow, [...args, ...directoryFlags, '--json'])).stdout);
     },
     ask: (path) => callLocalApi(place, path, undefined),
     async init(...args) {
       const flags = args.flatMap((word) => (word.startsWith('--') ? [word] : ['--pool', word]));
       const [command = hedgerow, ...rest] = [...prefix, hedgerow, 'init'];
-      const made = await mustRun(command, [...rest, ...flags, ...where, ...reached]);
-      return made.stdout.trim().split('\n').at(-1) ?? '';
+      const result = await mustRun(command, [
+        ...rest,
+        ...flags,
+        ...directoryFlags,
+        ...addressFlags,
+      ]);
+      return result.stdout.trim().split('\n').at(-1) ?? '';
     },
     async join(token) {
-      const [command = hedgerow, ...rest] = [...prefix, hedgerow, 'join', token, ...where];
+      const [command = hedgerow, ...rest] = [...prefix, hedgerow, 'join', token, ...directoryFlags];
       // A machine that is busy may not answer a first try.
       await mustRun(command, [...rest, '--wait', '50s']);
     },
@@ -117,20 +123,20 @@ export async function createNode(
         prefix.includes('netns') ||
         args.includes('--hold-down-probe') ||
         hedgerow !== thisBuild.hedgerow;
-      const quiet = mayProbe ? [] : ['--hold-down-probe', 'off'];
-      const agent = startAgent(hedgerow, place, [...reached, ...quiet, ...args]);
+      const probeFlags = mayProbe ? [] : ['--hold-down-probe', 'off'];
+      const agent = startAgent(hedgerow, place, [...addressFlags, ...probeFlags, ...args]);
       cleanup.add(`agent ${name}`, () => agent.kill());
       return agent;
     },
     cni(verb, containerId, options = {}) {
-      const config = networkOf(runDir, { waitMs: defaultAddWaitMs, ...options });
+      const config = networkConfig(runDir, { waitMs: defaultAddWaitMs, ...options });
       return callCni({ plugin: hedgerowIpam, verb, containerId, config });
     },
   };
 }
 
 /** A network configuration as runtimes hand it to an IPAM plugin. */
-export function networkOf(
+export function networkConfig(
   runDir: string,
   { pool = 'default', waitMs, prevResult }: CniOptions = {},
 ): Readonly<Record<string, unknown>> {

@@ -7,18 +7,19 @@ import { nodeFiles } from '@hedgerow/cni';
 import { readAgentFile, writeAgentFile } from '@hedgerow/core/claims';
 
 /** The node is on a private host, and its agent is dead: it would write the time as it is. */
-export function letPass(hours: number, runDir: string): void {
+export function simulateHours(hours: number, runDir: string): void {
   const seconds = hours * 3600;
-  const read = readAgentFile(nodeFiles, runDir);
-  if (typeof read === 'string' || !read.ok) throw new Error(`no agent was up in ${runDir}`);
-  const uptimeSeconds = read.value.uptimeSeconds - seconds;
-  const confirmedSeconds = read.value.confirmedSeconds - seconds;
+  const agentFile = readAgentFile(nodeFiles, runDir);
+  if (typeof agentFile === 'string' || !agentFile.ok)
+    throw new Error(`no agent was up in ${runDir}`);
+  const uptimeSeconds = agentFile.value.uptimeSeconds - seconds;
+  const confirmedSeconds = agentFile.value.confirmedSeconds - seconds;
   if (confirmedSeconds < 0) throw new Error(`the host has not been up for ${hours} h`);
-  writeAgentFile(nodeFiles, runDir, { ...read.value, uptimeSeconds, confirmedSeconds });
+  writeAgentFile(nodeFiles, runDir, { ...agentFile.value, uptimeSeconds, confirmedSeconds });
   // When addresses were taken and freed.
   for (const name of readdirSync(runDir, { recursive: true, encoding: 'utf8' })) {
     const path = join(runDir, name);
-    const then = lstatSync(path).mtimeMs / 1000 - seconds;
-    lutimesSync(path, then, then);
+    const pastSeconds = lstatSync(path).mtimeMs / 1000 - seconds;
+    lutimesSync(path, pastSeconds, pastSeconds);
   }
 }

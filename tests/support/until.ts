@@ -10,26 +10,26 @@ const maxPauseMs = process.env['VITEST'] === undefined ? 0 : 500;
 
 /**
  * The first value that is neither false nor undefined; an exception counts as not yet. Rejects after
- * `timeoutMs` with `what` and the last exception.
+ * `timeoutMs` with `label` and the last exception.
  */
 export async function until<T>(
-  what: string,
+  label: string,
   check: () => T | false | undefined | Promise<T | false | undefined>,
   timeoutMs = 120_000,
 ): Promise<T> {
   const beganMs = performance.now();
-  let why = '';
+  let lastError = '';
   for (;;) {
     const checkStartMs = performance.now();
     try {
       const found = await check();
       if (found !== false && found !== undefined) return found;
-      why = '';
+      lastError = '';
     } catch (error) {
-      why = `: ${(error as Error).message}`;
+      lastError = `: ${(error as Error).message}`;
     }
     const waitedMs = performance.now() - beganMs;
-    if (waitedMs > timeoutMs) throw new Error(`waited in vain until ${what}${why}`);
+    if (waitedMs > timeoutMs) throw new Error(`waited in vain until ${label}${lastError}`);
     // A check costs the agent under test CPU time, so a long wait checks less often.
     const pauseMs = Math.min(200, Math.max(15, waitedMs / 10));
     const checkDurationMs = performance.now() - checkStartMs;

@@ -4,7 +4,7 @@ import { renameSync, rmSync } from 'node:fs';
 
 /** Node 24's `rmSync` returns without an error, and leaves the rest, if a temporary file vanishes under it. So this renames first. */
 export function wipe(directory: string): void {
-  const aside = `${directory}.wiped`;
-  renameSync(directory, aside);
-  rmSync(aside, { recursive: true, force: true, maxRetries: 10 });
+  const renamedPath = `${directory}.wiped`;
+  renameSync(directory, renamedPath);
+  rmSync(renamedPath, { recursive: true, force: true, maxRetries: 10 });
 }

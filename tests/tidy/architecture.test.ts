@@ -3,7 +3,7 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { expect, it } from 'vitest';
-import { houses } from './rules/rooms.ts';
+import { layeredFolders } from './rules/rooms.ts';
 
 const root = fileURLToPath(new URL('../../', import.meta.url));
 const pages = [
@@ -13,7 +13,9 @@ const pages = [
 ];
 const page = pages.map((path) => readFileSync(root + path, 'utf8')).join('\n');
 /** The layers of the other folders are listed only in `rules/rooms.ts`. */
-const pictured = houses.filter(({ folder }) => !/\/(testing|claims)$/.test(folder));
+const documentedFolders = layeredFolders.filter(
+  ({ folder }) => !/\/(testing|claims)$/.test(folder),
+);
 
 const sources = ['core', 'node-agent', 'cni'].map((name) => `packages/${name}/src`);
 
@@ -23,18 +25,25 @@ function foldersIn(path: string): readonly string[] {
   return folders.map(({ name }) => name);
 }
 
-it.each([...sources, 'tests', 'scripts', 'tools', ...pictured.map(({ folder }) => folder)])(
-  'the architecture pages name all folders of %s',
-  (path) => {
-    const isNamed = (name: string): boolean => new RegExp(`(^|[^\\w-])${name}/`, 'm').test(page);
-    expect(foldersIn(path).filter((name) => !isNamed(name))).toEqual([]);
-  },
-);
+it.each([
+  ...sources,
+  'tests',
+  'scripts',
+  'tools',
+  ...documentedFolders.map(({ folder }) => folder),
+])('the architecture pages name all folders of %s', (path) => {
+  const isNamed = (name: string): boolean => new RegExp(`(^|[^\\w-])${name}/`, 'm').test(page);
+  expect(foldersIn(path).filter((name) => !isNamed(name))).toEqual([]);
+});
 
 /** `core/book` is short for `packages/core/src/book`, and `reducer/routes` for a file in the reducer's subsystem. */
 function isThere(place: string): boolean {
   const full = place.replace(/^(core|node-agent|cni)\/(?!src\/|page\/)/, 'packages/$1/src/');
-  const folders = ['packages/node-agent/page', ...sources, ...houses.map(({ folder }) => folder)];
+  const folders = [
+    'packages/node-agent/page',
+    ...sources,
+    ...layeredFolders.map(({ folder }) => folder),
+  ];
   const all = [
     '',
     ...['packages', 'tests', 'scripts', 'tools', ...folders].map((path) => `${path}/`),
@@ -61,7 +70,7 @@ it('the architecture diagrams show the enforced layers of each subsystem', () =>
         Array.from(/^(\w+\/ *)+/.exec(line)?.[0].matchAll(/\w+/g) ?? [], String).sort(),
       ),
   );
-  for (const { floors } of pictured) {
+  for (const { floors } of documentedFolders) {
     expect(pictures).toContainEqual(floors.map((modules) => [...modules].sort()).toReversed());
   }
 });

@@ -7,7 +7,7 @@ const root = fileURLToPath(new URL('../../', import.meta.url));
 const sources = globSync('packages/*/src/**/*.ts', { cwd: root });
 
 /** The value of `const NAME = ...`, given as `folder/file.ts NAME`. Throws unless exactly one such constant is plain arithmetic. */
-export function constant(where: string): number {
+export function readConstant(where: string): number {
   const [file = '', name = ''] = where.split(' ');
   const declaration = new RegExp(`^(?:export )?const ${name}(?:: number)? = ([\\d_ *]+);`, 'm');
   const found = sources
@@ -35,7 +35,7 @@ const units: Readonly<Record<string, number>> = {
 };
 
 /** The figures in a text, in order: times in milliseconds, sizes in bytes and percentages as shares. Link targets and code have none. */
-export function figuresIn(text: string): readonly number[] {
+export function parseFigures(text: string): readonly number[] {
   const prose = text.replaceAll(/\]\([^)]*\)|`[^`]*`/g, '');
   const figure =
     /(\d+(?:,\d{3})*(?:\.\d+)?) ?(%|(?:ms|s|seconds|m|min|minutes|h|hours|d|days|[KM]iB)\b)?/g;

@@ -6,18 +6,19 @@ import { describe, expect, it } from 'vitest';
 import { observationIntervalMs } from '../../packages/node-agent/src/agent/forgetting/unattended.ts';
 import { allOptions, defaultText } from '../../packages/node-agent/src/cli/config/index.ts';
 import { type Command, program } from '../generators/commandsPage.ts';
-import { constant, figuresIn } from './constants.ts';
+import { parseFigures, readConstant } from './constants.ts';
 
 const docs = fileURLToPath(new URL('../../docs/', import.meta.url));
 const read = (page: string): string => readFileSync(docs + page, 'utf8');
 
 /** A number, or where a constant is declared. */
 type Value = number | string;
-const numberOf = (value: Value): number => (typeof value === 'number' ? value : constant(value));
+const numberOf = (value: Value): number =>
+  typeof value === 'number' ? value : readConstant(value);
 
 const optionHelp = (key: string): string =>
   allOptions.flatMap((option) => (option.key === key ? (defaultText(option) ?? []) : [])).join('');
-const optionDefault = (key: string): number => figuresIn(optionHelp(key))[0] ?? Number.NaN;
+const optionDefault = (key: string): number => parseFigures(optionHelp(key))[0] ?? Number.NaN;
 
 /** The default of a duration that only the command line takes. */
 function flagDefault(words: string, flag: string): number {
@@ -26,7 +27,7 @@ function flagDefault(words: string, flag: string): number {
     command = command?.commands.find((each) => each.name() === word);
   const option = command?.options.find(({ long }) => long === flag);
   const text = option?.defaultValue ?? option?.description.split('(default: ')[1];
-  return figuresIn(String(text))[0] ?? Number.NaN;
+  return parseFigures(String(text))[0] ?? Number.NaN;
 }
 
 const cooldown = 'book/candidates.ts defaultRestMs';
@@ -39,7 +40,7 @@ const tokenTtl = 'identity/token/issue.ts defaultTokenTtlMs';
 const tokenUses = 'admission/answerJoin.ts mostByOne';
 const minHoldDown = 'cli/config/values.ts minRestMs';
 const traded = 'estate/traded.ts mostTraded';
-const block = 2 ** constant('pool/blockSize.ts largeBlockBits');
+const block = 2 ** readConstant('pool/blockSize.ts largeBlockBits');
 
 /** By page and by the start of a table row: values that the rest of the row states, in this order. */
 const rows: Readonly<Record<string, Readonly<Record<string, readonly Value[]>>>> = {
@@ -71,7 +72,7 @@ const rows: Readonly<Record<string, Readonly<Record<string, readonly Value[]>>>>
     '`waiting`': ['agent/journal/conditions.ts waitingPatienceMs'],
   },
   'reference/limits.md': {
-    'block size': [2 ** constant('pool/pool.ts maxBlockBits')],
+    'block size': [2 ** readConstant('pool/pool.ts maxBlockBits')],
     'items of `static`': ['pool/ranges.ts maxRanges'],
     exclusions: ['pool/exclusions.ts maxExcluded', 'pool/settings.ts maxUnmerged'],
     'addresses that [follow': ['claims/messages/namesFile.ts maxNames'],
@@ -145,7 +146,7 @@ describe.each(Object.entries(rows))('the tables of %s', (page, expected) => {
         .split('\n')
         .find((line) => line.startsWith(`| ${start}`));
       const numbers = values.map(numberOf);
-      const stated = figuresIn(row?.split('|').slice(2).join('|') ?? '');
+      const stated = parseFigures(row?.split('|').slice(2).join('|') ?? '');
       expect([...new Set(stated.filter((figure) => numbers.includes(figure)))], row).toEqual([
         ...new Set(numbers),
       ]);
@@ -201,9 +202,12 @@ const phrases: readonly (readonly [string, Value])[] = [
   ['JSON body of up to #', 'api/router.ts maxBodyBytes'],
   ['node holds at most #', 'tasks/watchKernel.ts maxHeld'],
   ['consecutive checks, at least #', 'host/leaks/collector.ts apartMs'],
-  ['together forget at most #', constant('agent/forgetting/policy.ts mostPercent') / 100],
-  ['allows one more, up to #', constant('agent/forgetting/policy.ts mostPercentReplaced') / 100],
-  ['operator dials up to #', 2 * constant('agent/forgetting/unattended.ts mostDials')],
+  ['together forget at most #', readConstant('agent/forgetting/policy.ts mostPercent') / 100],
+  [
+    'allows one more, up to #',
+    readConstant('agent/forgetting/policy.ts mostPercentReplaced') / 100,
+  ],
+  ['operator dials up to #', 2 * readConstant('agent/forgetting/unattended.ts mostDials')],
   ['dials up to \\d+ hosts every #', observationIntervalMs(tuning.reclaimMs)],
   ['the join token, valid for #(?=. The manager)', flagDefault('kubernetes manage', '--ttl')],
   ["the command's `--timeout` \\(default #", flagDefault('leave', '--timeout')],
@@ -227,7 +231,7 @@ it.each(phrases)('the docs state the value of the code wherever they say "%s"', 
   const found = pages.flatMap(({ page, text }) =>
     Array.from(text.matchAll(pattern), (match) => ({
       where: `${page}: ${match[0]}`,
-      stated: figuresIn(match.groups?.['figure'] ?? '')[0],
+      stated: parseFigures(match.groups?.['figure'] ?? '')[0],
     })),
   );
   expect(found.length).toBeGreaterThan(0);
@@ -236,5 +240,5 @@ it.each(phrases)('the docs state the value of the code wherever they say "%s"', 
 
 it('figuresIn parses numbers with their units, and skips link targets and code', () => {
   const text = '1,024 or 90%, 4s, 2 min, [1 MiB](page-2.md) and `block=32`';
-  expect(figuresIn(text)).toEqual([1_024, 0.9, 4_000, 120_000, 2 ** 20]);
+  expect(parseFigures(text)).toEqual([1_024, 0.9, 4_000, 120_000, 2 ** 20]);
 });

@@ -15,7 +15,7 @@ export interface FencedBlock {
 }
 
 /** The blocks in the text of a page, also those indented in lists. */
-export function blocksIn(page: string, text: string): readonly FencedBlock[] {
+export function parseBlocks(page: string, text: string): readonly FencedBlock[] {
   const found = text.matchAll(/^( *)```(\S*)\n([\s\S]*?)^\1```$(?=\s*(.*))/gm);
   return Array.from(found, ([, , language = '', body = '', next = '']) => ({
     page,
@@ -26,21 +26,22 @@ export function blocksIn(page: string, text: string): readonly FencedBlock[] {
 }
 
 /** The blocks of a page, given its path from the top of the tree. */
-export function blocksOn(page: string): readonly FencedBlock[] {
-  return blocksIn(page, readFileSync(root + page, 'utf8'));
+export function readBlocks(page: string): readonly FencedBlock[] {
+  return parseBlocks(page, readFileSync(root + page, 'utf8'));
 }
 
 /** The blocks of all pages but the API pages, which come from docstrings. */
 export function allBlocks(): readonly FencedBlock[] {
   const patterns = ['*.md', 'docs/**/*.md', 'packages/*/*.md'];
-  return globSync(patterns, { cwd: root, exclude: ['docs/api/**'] }).flatMap(blocksOn);
+  return globSync(patterns, { cwd: root, exclude: ['docs/api/**'] }).flatMap(readBlocks);
 }
 
 /** The commands of a shell block, without prompts, output and trailing comments. Empty for other blocks. */
 export function commandsOf({ language, lines }: FencedBlock): readonly string[] {
   if (!['sh', 'bash', 'shell', 'console'].includes(language)) return [];
-  const typed = language === 'console' ? lines.filter((line) => line.startsWith('$ ')) : lines;
-  return typed
+  const commandLines =
+    language === 'console' ? lines.filter((line) => line.startsWith('$ ')) : lines;
+  return commandLines
     .map((line) => line.replace(/^\$ /, '').replace(/\s+#.*$/, ''))
     .filter((line) => line !== '');
 }

@@ -4,8 +4,8 @@ import { existsSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { expect, it } from 'vitest';
-import { typed } from '../packages/page.ts';
-import { allBlocks, blocksIn, commandsOf, type FencedBlock } from './fencedBlocks.ts';
+import { documentedCommands } from '../packages/page.ts';
+import { allBlocks, commandsOf, type FencedBlock, parseBlocks } from './fencedBlocks.ts';
 
 const root = fileURLToPath(new URL('../../', import.meta.url));
 
@@ -59,11 +59,14 @@ it.each([
     'is not a test that names',
   ],
 ])('the shell block check gives the expected verdict on %j', (text, problem) => {
-  expect(blocksIn('docs/how-to/lab.md', text).map(problemOf)).toEqual([
+  expect(parseBlocks('docs/how-to/lab.md', text).map(problemOf)).toEqual([
     problem === undefined ? undefined : expect.stringContaining(problem),
   ]);
 });
 
-it.each(Object.entries(typed))('the package tests find their commands: %s', (_, commands) => {
-  expect(commands.join('\n')).toContain('hedgerow');
-});
+it.each(Object.entries(documentedCommands))(
+  'the package tests find their commands: %s',
+  (_, commands) => {
+    expect(commands.join('\n')).toContain('hedgerow');
+  },
+);

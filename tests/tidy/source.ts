@@ -25,16 +25,19 @@ export interface Node {
   readonly [field: string]: unknown;
 }
 
-const top = dirname(dirname(dirname(fileURLToPath(import.meta.url))));
+const projectRoot = dirname(dirname(dirname(fileURLToPath(import.meta.url))));
 const SKIPPED = new Set(['.git', 'node_modules', 'dist', '.cache', 'coverage', '.stryker-tmp']);
 
 /** All text files that belong to the project. Walks the folders: a copy without git is checked too. */
 export function readProject(): readonly ProjectFile[] {
-  return walkFolders('').map((path) => ({ path, text: readFileSync(join(top, path), 'utf8') }));
+  return walkFolders('').map((path) => ({
+    path,
+    text: readFileSync(join(projectRoot, path), 'utf8'),
+  }));
 }
 
 function walkFolders(folder: string): readonly string[] {
-  const entries = readdirSync(join(top, folder), { withFileTypes: true });
+  const entries = readdirSync(join(projectRoot, folder), { withFileTypes: true });
   return entries.flatMap((entry) => {
     const path = posix.join(folder, entry.name);
     if (SKIPPED.has(entry.name) || entry.name.endsWith('.tsbuildinfo')) return [];
@@ -53,12 +56,12 @@ interface NodeWithParent {
   readonly parent: Node;
 }
 
-const walked = new WeakMap<ProjectFile, readonly NodeWithParent[]>();
+const nodeCache = new WeakMap<ProjectFile, readonly NodeWithParent[]>();
 
 /** All nodes of a module, each after its parent. The rules share one walk of each file. */
 export function nodes(file: ProjectFile): readonly NodeWithParent[] {
-  const known = walked.get(file);
-  if (known !== undefined) return known;
+  const cached = nodeCache.get(file);
+  if (cached !== undefined) return cached;
   const found: NodeWithParent[] = [];
   function visit(value: unknown, parent: Node): void {
     if (Array.isArray(value)) {
@@ -70,15 +73,15 @@ export function nodes(file: ProjectFile): readonly NodeWithParent[] {
   }
   const root = parse(file);
   visit(root, root);
-  walked.set(file, found);
+  nodeCache.set(file, found);
   return found;
 }
 
 const parsed = new WeakMap<ProjectFile, Node>();
 
 function parse(file: ProjectFile): Node {
-  const known = parsed.get(file);
-  if (known !== undefined) return known;
+  const cached = parsed.get(file);
+  if (cached !== undefined) return cached;
   const lang =
     /\.(tsx?)$/.exec(file.path)?.[1] === 'tsx' ? 'tsx' : file.path.endsWith('.ts') ? 'ts' : 'js';
   const program: unknown = parseAst(file.text, { lang });

@@ -42,8 +42,8 @@ export function driverSocket({ place }: TestNode): string {
 }
 
 function fallbacksOf({ chains }: Network) {
-  const longer = chains.filter((chain) => chain.length > 1);
-  const names = longer.map((chain) => chain.map(({ name }) => name));
+  const withFallbacks = chains.filter((chain) => chain.length > 1);
+  const names = withFallbacks.map((chain) => chain.map(({ name }) => name));
   return Object.fromEntries(names.map(([first, ...others]) => [first, others]));
 }
 
@@ -54,12 +54,12 @@ function withoutLength(cidr: string): string {
 /** Calls the plugin as Multus does. */
 function callPlugin(verb: 'ADD' | 'DEL', node: TestNode, network: Network, request: Request) {
   const { id, name = 'web-5d8f7c9b4-b9z4q', requested } = request;
-  const own = { runDir: node.place.runDir, waitMs, fallbackPools: fallbacksOf(network) };
+  const nodeIpam = { runDir: node.place.runDir, waitMs, fallbackPools: fallbacksOf(network) };
   return callCni({
     plugin: hedgerowIpam,
     verb,
     containerId: id,
-    config: { cniVersion: '1.0.0', name: network.name, ipam: { ...network.ipam, ...own } },
+    config: { cniVersion: '1.0.0', name: network.name, ipam: { ...network.ipam, ...nodeIpam } },
     args: `IgnoreUnknown=1;K8S_POD_NAMESPACE=lab;K8S_POD_NAME=${name}${requested ? `;IP=${requested}` : ''}`,
   });
 }
@@ -95,9 +95,9 @@ const library: Caller = async ({ place }, network, { id, name, requested }) => {
 /** Docker asks for one family after the other, and releases the first if the second is refused. */
 const docker: Caller = async (node, { chains }, { name, requested }) => {
   const call = (verb: string, body: object) => callDriver(driverSocket(node), verb, body);
-  const held: { readonly poolId: string; readonly address: string }[] = [];
+  const allocations: { readonly poolId: string; readonly address: string }[] = [];
   const end = async () => {
-    for (const { poolId, address } of held)
+    for (const { poolId, address } of allocations)
       await call('ReleaseAddress', bodies.release(poolId, address));
   };
   for (const [at, [pool]] of chains.entries()) {
@@ -109,9 +109,9 @@ const docker: Caller = async (node, { chains }, { name, requested }) => {
       Address: (at === 0 && requested) || '',
     });
     if (!answer['Address']) return end().then(() => JSON.stringify(answer));
-    held.push({ poolId, address: withoutLength(answer['Address']) });
+    allocations.push({ poolId, address: withoutLength(answer['Address']) });
   }
-  return { given: held, end };
+  return { given: allocations, end };
 };
 
-export const callerOf: Readonly<Record<CallerName, Caller>> = { plugin, library, docker };
+export const callersByName: Readonly<Record<CallerName, Caller>> = { plugin, library, docker };

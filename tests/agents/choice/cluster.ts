@@ -15,12 +15,12 @@ import {
 import { createHome, type TestNode } from '../../support/testNode.ts';
 import { until } from '../../support/until.ts';
 import { driverSocket, type Network } from './callers.ts';
-import { chainsOf, type TestPool } from './pools.ts';
+import { fallbackChains, type TestPool } from './pools.ts';
 import { nodeCount, type Scenario } from './scenario.ts';
 
 export type Cluster = readonly { readonly node: TestNode; readonly agent: AgentProcess }[];
 
-const silent = { debug() {}, info() {}, warn() {}, error() {} };
+const silentLog = { debug() {}, info() {}, warn() {}, error() {} };
 
 export async function startCluster(cleanup: Cleanup): Promise<Cluster> {
   const home = createHome(cleanup);
@@ -28,8 +28,8 @@ export async function startCluster(cleanup: Cleanup): Promise<Cluster> {
   const { started } = await formCluster(nodes, ['default=10.230.0.0/20'], async (node) => {
     const agent = node.start();
     await agent.untilReady(200_000);
-    const places = { ...node.place, socket: driverSocket(node), engine: join(home, 'no-engine') };
-    const driver = await startDriver({ ...places, checkIntervalMs: 3_600_000, log: silent });
+    const paths = { ...node.place, socket: driverSocket(node), engine: join(home, 'no-engine') };
+    const driver = await startDriver({ ...paths, checkIntervalMs: 3_600_000, log: silentLog });
     if (!driver.ok) throw new Error(driver.error.message);
     cleanup.add(`driver ${node.place.name}`, () => driver.value.close());
     return { node, agent };
@@ -56,17 +56,17 @@ export async function createNetwork(
   scenario: Scenario,
   slot: number,
 ): Promise<Network> {
-  const chains = chainsOf(scenario, slot);
-  const firsts = chains.flatMap((chain) => chain.slice(0, 1));
+  const chains = fallbackChains(scenario, slot);
+  const primaryPools = chains.flatMap((chain) => chain.slice(0, 1));
   const isImported = scenario.has.has('imported');
   for (const pool of chains.flat()) {
-    const fence = isImported && firsts.includes(pool) ? ['--migrating'] : [];
+    const fence = isImported && primaryPools.includes(pool) ? ['--migrating'] : [];
     await changePool(cluster, pool.name, 'add', pool.spec, '--yes', ...fence);
   }
   const name = `net${slot}`;
   const ipam = isImported
-    ? await importNetwork(cluster, name, firsts)
-    : { type: 'hedgerow-ipam', pools: firsts.map((pool) => pool.name) };
+    ? await importNetwork(cluster, name, primaryPools)
+    : { type: 'hedgerow-ipam', pools: primaryPools.map((pool) => pool.name) };
   return { name, chains, ipam };
 }
 

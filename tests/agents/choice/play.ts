@@ -6,10 +6,10 @@ import { parseAddress } from '@hedgerow/core/address';
 import type { AddressDetail } from '@hedgerow/node-agent';
 import { addressName } from '../../../packages/core/src/claims/layout/paths.ts';
 import { until } from '../../support/until.ts';
-import { callerOf, type Network, type Outcome } from './callers.ts';
+import { callersByName, type Network, type Outcome } from './callers.ts';
 import { type Cluster, changePool, createNetwork } from './cluster.ts';
 import type { TestPool } from './pools.ts';
-import { type Allowed, addressesOf, Reference, type Request } from './reference.ts';
+import { type AllowedAnswers, addressesOf, ReferenceAllocator, type Request } from './reference.ts';
 import type { Event, Scenario } from './scenario.ts';
 
 type Start = Extract<Event, { kind: 'start' }>;
@@ -17,40 +17,40 @@ type Container = Exclude<Outcome, string>;
 type Chains = readonly (readonly TestPool[])[];
 
 /** An ADD waits this long for another node's address, and then takes the next choice. */
-const otherNodeMs = 2_000;
+const remoteAddressTimeoutMs = 2_000;
 
 /** A node whose kept address takes this long fetches a second one, which the next container may get. */
-const secondFetchMs = 1_200;
+const secondFetchDelayMs = 1_200;
 
 /** Each attempt needs pools of its own. */
-export const attempts = 3;
+export const maxAttempts = 3;
 
 /**
  * Rejects at the first answer that the rule does not allow. Resolves to the steps of the rule that decided an answer. A busy machine
  * can make an address arrive too late, so a wrong answer that came after the wait counts only if every attempt has one.
  */
-export async function play(
+export async function playScenario(
   cluster: Cluster,
   scenario: Scenario,
   firstSlot: number,
   attempt = 0,
-): Promise<readonly Allowed['step'][]> {
+): Promise<readonly AllowedAnswers['step'][]> {
   const run = new Run(cluster, await createNetwork(cluster, scenario, firstSlot + attempt));
   try {
     for (const [at, event] of scenario.events.entries()) await run.apply(event, `c${at}`);
   } catch (error) {
     const heading = `seed ${scenario.seed} (${[...scenario.has].join(', ')})`;
     const report = [`${heading}: ${(error as Error).message}`, ...run.history].join('\n');
-    if (!run.isLate || attempt + 1 === attempts) throw new Error(report);
+    if (!run.isLate || attempt + 1 === maxAttempts) throw new Error(report);
     console.warn(`Repeating ${report}`);
-    return play(cluster, scenario, firstSlot, attempt + 1);
+    return playScenario(cluster, scenario, firstSlot, attempt + 1);
   }
   return run.steps;
 }
 
 class Run {
   readonly history: string[] = [];
-  readonly steps: Allowed['step'][] = [];
+  readonly steps: AllowedAnswers['step'][] = [];
   /** True while checking an answer that arrived after the wait for another node. */
   isLate = false;
   #followsSlowFetch = false;
@@ -58,7 +58,7 @@ class Run {
   readonly #network: Network;
   /** What each pool had before it grew. */
   readonly #original: ReadonlySet<string>;
-  readonly #reference = new Reference();
+  readonly #reference = new ReferenceAllocator();
   readonly #running: Container[] = [];
 
   constructor(cluster: Cluster, network: Network) {
@@ -101,7 +101,7 @@ class Run {
     const { caller, node, name, pick } = event;
     const chains = this.#chainsFor(event);
     const requestable = (chains[0] ?? []).flatMap(addressesOf);
-    const requested = pick === undefined ? undefined : picked(requestable, pick);
+    const requested = pick === undefined ? undefined : pickByFraction(requestable, pick);
     // A container with a requested address needs no name.
     const request: Request = { id, node, name: requested ? undefined : name, requested };
     const allowed = chains.map((chain, at) =>
@@ -109,18 +109,22 @@ class Run {
     );
     const beganMs = performance.now();
     const host = this.#cluster[node]?.node;
-    const outcome = host ? await callerOf[caller](host, this.#network, request) : 'no such node';
-    const got = typeof outcome === 'string' ? outcome : outcome.given.map((each) => each.address);
+    const outcome = host
+      ? await callersByName[caller](host, this.#network, request)
+      : 'no such node';
+    const answer =
+      typeof outcome === 'string' ? outcome : outcome.given.map((each) => each.address);
     const tookMs = Math.round(performance.now() - beganMs);
-    this.isLate = tookMs >= otherNodeMs || this.#followsSlowFetch;
-    this.#followsSlowFetch = tookMs >= secondFetchMs && allowed.some(({ step }) => step === 'kept');
+    this.isLate = tookMs >= remoteAddressTimeoutMs || this.#followsSlowFetch;
+    this.#followsSlowFetch =
+      tookMs >= secondFetchDelayMs && allowed.some(({ step }) => step === 'kept');
     this.history.push(
-      `${caller} on n${node}, ${requested ?? name ?? 'no name'}: ${got} (${tookMs} ms)`,
+      `${caller} on n${node}, ${requested ?? name ?? 'no name'}: ${answer} (${tookMs} ms)`,
     );
     if (typeof outcome === 'string') {
-      const isRight = ({ mayRefuse }: Allowed) =>
+      const allowsRefusal = ({ mayRefuse }: AllowedAnswers) =>
         mayRefuse === 'quota' ? outcome.includes('quota') : mayRefuse;
-      if (!allowed.some(isRight))
+      if (!allowed.some(allowsRefusal))
         throw new Error(`a refusal, where the rule says ${JSON.stringify(allowed)}`);
       this.isLate = false;
       this.steps.push('full');
@@ -128,7 +132,7 @@ class Run {
     }
     for (const [at, chain] of chains.entries()) {
       const { address = '', gateway } = outcome.given[at] ?? {};
-      const { addresses, step } = allowed[at] as Allowed;
+      const { addresses, step } = allowed[at] as AllowedAnswers;
       if (!addresses.includes(address))
         throw new Error(`${address}, where the rule says ${step}: ${addresses}`);
       const pool = chain.find((each) => addressesOf(each).includes(address));
@@ -143,7 +147,7 @@ class Run {
   }
 
   async #end(pick: number): Promise<void> {
-    const container = picked(this.#running, pick);
+    const container = pickByFraction(this.#running, pick);
     if (container === undefined) return;
     this.#running.splice(this.#running.indexOf(container), 1);
     await container.end();
@@ -157,8 +161,8 @@ class Run {
     for (const { address } of given) {
       const isNamed = this.#reference.nameOf(address) !== undefined;
       for (const { agent } of this.#cluster) {
-        const what = `${agent.place.name} knows that ${address} has ${isNamed ? 'a' : 'no'} name`;
-        await until(what, async () => {
+        const label = `${agent.place.name} knows that ${address} has ${isNamed ? 'a' : 'no'} name`;
+        await until(label, async () => {
           const { keptFor, keptLeftMs } = await agent.ask<AddressDetail>(
             `/v1/address?address=${address}`,
           );
@@ -183,6 +187,6 @@ function listedState(runDir: string, address: string): string | undefined {
     ?.split(' ')[3];
 }
 
-function picked<T>(items: readonly T[], pick: number): T | undefined {
+function pickByFraction<T>(items: readonly T[], pick: number): T | undefined {
   return items[Math.floor(pick * items.length)];
 }

@@ -26,7 +26,7 @@ export interface Request {
 }
 
 /** The answers that the rule allows for one chain. */
-export interface Allowed {
+export interface AllowedAnswers {
   readonly addresses: readonly string[];
   /** True if the answer may be a refusal; `quota` if only one that names the quota. */
   readonly mayRefuse: boolean | 'quota';
@@ -35,16 +35,20 @@ export interface Allowed {
 }
 
 /** Follows what the product answered, and says what it may answer next. */
-export class Reference {
+export class ReferenceAllocator {
   /** The running container of each address. */
   readonly #live = new Map<string, Request>();
   /** The name of each address that has one, and the node that had the address last. */
   readonly #names = new Map<string, { readonly name: string; readonly node: number }>();
 
-  allowed(chain: Chain, request: Request): Allowed {
+  allowed(chain: Chain, request: Request): AllowedAnswers {
     const { requested, name, node } = request;
     const enabled = chain.filter(({ isDisabled }) => !isDisabled);
-    const exactly = (pool: ModelPool, address: string, step: Allowed['step']): Allowed => ({
+    const allowOnly = (
+      pool: ModelPool,
+      address: string,
+      step: AllowedAnswers['step'],
+    ): AllowedAnswers => ({
       addresses: [address],
       // The node's unused addresses count too, and only the product knows those.
       mayRefuse: pool.quota < 1 && 'quota',
@@ -53,12 +57,12 @@ export class Reference {
     if (requested !== undefined) {
       const pool = enabled.find((each) => addressesOf(each).includes(requested));
       if (pool !== undefined && !this.#live.has(requested))
-        return exactly(pool, requested, 'requested');
+        return allowOnly(pool, requested, 'requested');
       return { addresses: [], mayRefuse: true, step: 'requested' };
     }
     for (const pool of enabled) {
       const own = this.#unused(pool).find((address) => name && this.nameOf(address) === name);
-      if (own !== undefined) return exactly(pool, own, 'own');
+      if (own !== undefined) return allowOnly(pool, own, 'own');
     }
     const addresses: string[] = [];
     for (const isBound of [false, true]) {
@@ -76,13 +80,15 @@ export class Reference {
   /** A container has started with this address of the chain. */
   start(chain: Chain, request: Request, address: string): void {
     const { name, node } = request;
-    const former = chain.flatMap(addressesOf).filter((each) => name && this.nameOf(each) === name);
-    const isSecond = former.some((each) => this.#live.has(each));
+    const previousAddresses = chain
+      .flatMap(addressesOf)
+      .filter((each) => name && this.nameOf(each) === name);
+    const isNameInUse = previousAddresses.some((each) => this.#live.has(each));
     const isSticky = chain.some((pool) => pool.isSticky && addressesOf(pool).includes(address));
     this.#live.set(address, request);
     this.#names.delete(address);
-    if (name === undefined || isSecond || !isSticky) return;
-    for (const each of former) this.#names.delete(each);
+    if (name === undefined || isNameInUse || !isSticky) return;
+    for (const each of previousAddresses) this.#names.delete(each);
     this.#names.set(address, { name, node });
   }
 

@@ -41,24 +41,24 @@ export interface Scenario {
 
 const length = 30;
 
-export function scenarioOf(seed: number): Scenario {
+export function drawScenario(seed: number): Scenario {
   const random = new Random(seed);
-  const below = (count: number) => random.below(count);
-  const has = new Set(properties.filter(() => below(2) === 0));
+  const randomBelow = (count: number) => random.below(count);
+  const has = new Set(properties.filter(() => randomBelow(2) === 0));
   const events = Array.from({ length }, (): Event => {
-    if (below(5) < 2) return { kind: 'end', pick: random.next() };
-    const caller = callers[below(callers.length)] as CallerName;
+    if (randomBelow(5) < 2) return { kind: 'end', pick: random.next() };
+    const caller = callers[randomBelow(callers.length)] as CallerName;
     return {
       kind: 'start',
       caller,
-      node: below(nodeCount),
-      ...(below(3) > 0 && { name: `${caller}-${below(2)}` }),
-      ...(below(5) === 0 && { pick: random.next() }),
+      node: randomBelow(nodeCount),
+      ...(randomBelow(3) > 0 && { name: `${caller}-${randomBelow(2)}` }),
+      ...(randomBelow(5) === 0 && { pick: random.next() }),
     };
   });
-  if (has.has('grown')) events.splice(below(length - 5), 0, { kind: 'grow' });
+  if (has.has('grown')) events.splice(randomBelow(length - 5), 0, { kind: 'grow' });
   if (has.has('disabled')) {
-    const at = below(length - 10);
+    const at = randomBelow(length - 10);
     events.splice(at + 6, 0, { kind: 'enable' });
     events.splice(at, 0, { kind: 'disable' });
   }

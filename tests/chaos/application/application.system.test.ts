@@ -10,17 +10,17 @@ import { shellQuote } from '../../../packages/node-agent/src/support/text.ts';
 import { openPage } from '../../callers/docPage.ts';
 import { createCleanup } from '../../support/cleanup.ts';
 import { requires } from '../../support/requires.ts';
-import { together } from '../cluster.ts';
+import { awaitAll } from '../cluster.ts';
 import { createCluster } from '../systemd/operator.ts';
-import { keepEvidence, needs } from '../systemd/run.ts';
+import { needs, saveDiagnostics } from '../systemd/run.ts';
 import {
   createSite,
-  note,
+  logEvent,
   plugIn,
   type Server,
   type Site,
-  settle,
   unplug,
+  untilNoProblems,
 } from '../systemd/site.ts';
 import { Client } from './client.ts';
 import { compose, crash, installProjects, type Project, ports } from './projects.ts';
@@ -57,7 +57,7 @@ describe.skipIf(requires({ ...needs, binaries }))('Compose projects on two hosts
   /** Waits until these clients are served, without a command. */
   const served = (...clients: readonly Client[]): Promise<void> => {
     const sinceMs = performance.now();
-    return settle(site, () => clients.flatMap((client) => client.outages(sinceMs)));
+    return untilNoProblems(site, () => clients.flatMap((client) => client.outages(sinceMs)));
   };
 
   /** The shop's application may have a new address by then, so its plain nginx may fail. It must still reach no other service. */
@@ -80,15 +80,15 @@ describe.skipIf(requires({ ...needs, binaries }))('Compose projects on two hosts
     });
     await createCluster(site, 2);
     [alder, birch] = site.servers as [Server, Server];
-    await together(site, site.servers.map(installProjects));
+    await awaitAll(site, site.servers.map(installProjects));
   });
 
   beforeEach(({ task, onTestFailed }) => {
     site.failure.signal.throwIfAborted();
-    note(site, `--- ${task.name}`);
+    logEvent(site, `--- ${task.name}`);
     onTestFailed(async () => {
       site.failure.abort(new Error(`an earlier test failed: ${task.name}`));
-      note(site, await keepEvidence(site));
+      logEvent(site, await saveDiagnostics(site));
     });
   });
 
@@ -98,11 +98,11 @@ describe.skipIf(requires({ ...needs, binaries }))('Compose projects on two hosts
   });
 
   it("run from unmodified Compose files and the guide's override file, without a warning", async () => {
-    await together(site, [
+    await awaitAll(site, [
       deployStandardProject(alder, 'blog'),
       deployStandardProject(birch, 'tracker'),
     ]);
-    await together(site, [
+    await awaitAll(site, [
       deployStandardProject(alder, 'photos'),
       deployStandardProject(birch, 'photos', 'photos-birch'),
     ]);
@@ -115,7 +115,7 @@ describe.skipIf(requires({ ...needs, binaries }))('Compose projects on two hosts
   });
 
   it('resolve the short name db while only one project has such a service', async () => {
-    await together(site, [compose(birch, 'shop', 'up -d app'), compose(alder, 'shop', 'up -d db')]);
+    await awaitAll(site, [compose(birch, 'shop', 'up -d app'), compose(alder, 'shop', 'up -d db')]);
     await compose(alder, 'shop', 'up -d proxy plain');
     await expect(served(startClient('shop', 'plain', '?bare'))).resolves.toBeUndefined();
   });
@@ -132,7 +132,7 @@ describe.skipIf(requires({ ...needs, binaries }))('Compose projects on two hosts
 
   it('reach no other db while their private one is stopped', async () => {
     const forEachDb = (words: string) =>
-      together(site, [
+      awaitAll(site, [
         compose(alder, 'blog', `${words} db`),
         compose(birch, 'tracker', `${words} db`),
         ...site.servers.map((server) => compose(server, 'photos', `${words} db`)),
@@ -161,7 +161,7 @@ describe.skipIf(requires({ ...needs, binaries }))('Compose projects on two hosts
     await served(shop.proxy, shop.plain);
     await crash(birch, 'shop', 'app');
     await crash(birch, 'wiki', 'app');
-    await together(site, [crash(alder, 'shop', 'db'), crash(birch, 'wiki', 'db')]);
+    await awaitAll(site, [crash(alder, 'shop', 'db'), crash(birch, 'wiki', 'db')]);
     await served(shop.proxy, shop.plain, wiki.proxy, wiki.plain);
   });
 
@@ -175,18 +175,18 @@ describe.skipIf(requires({ ...needs, binaries }))('Compose projects on two hosts
     await compose(alder, 'shop', 'rm -sf db');
     await compose(birch, 'wiki', 'up -d --force-recreate app db');
     await served(wiki.proxy, wiki.plain);
-    await together(site, [
+    await awaitAll(site, [
       compose(birch, 'shop', 'down'),
       compose(alder, 'photos', 'up -d --force-recreate'),
       compose(birch, 'tracker', 'up -d --force-recreate'),
     ]);
-    await together(site, [compose(birch, 'shop', 'up -d app'), compose(alder, 'shop', 'up -d db')]);
+    await awaitAll(site, [compose(birch, 'shop', 'up -d app'), compose(alder, 'shop', 'up -d db')]);
     await recovered();
   });
 
   it('use the replicas of a service on both hosts, and recover when they are removed', async () => {
     const sinceMs = performance.now();
-    await together(site, [
+    await awaitAll(site, [
       compose(birch, 'shop', 'up -d --scale app=2 app'),
       compose(alder, 'shop', 'up -d app'),
     ]);
@@ -197,9 +197,9 @@ describe.skipIf(requires({ ...needs, binaries }))('Compose projects on two hosts
   });
 
   it('recover from a power cut of both hosts, after which nginx starts before its backends', async () => {
-    await together(site, [cutPower(alder), cutPower(birch)]);
+    await awaitAll(site, [cutPower(alder), cutPower(birch)]);
     await powerOn(alder);
-    await settle(site, async () =>
+    await untilNoProblems(site, async () =>
       (await alder.try('docker exec shop-proxy-1 true')).code === 0 ? [] : ['nginx does not run'],
     );
     await powerOn(birch);
@@ -273,7 +273,7 @@ describe.skipIf(requires({ ...needs, binaries }))('Compose projects on two hosts
     // Only one copy of each has the volume, so that each runtime must report it.
     const start = (runtime: string, name: string, options = ''): string =>
       `${runtime} run -d --name ${name}-$(hostname) --network hedgerow --network-alias ${name} ${options} busybox httpd -f`;
-    await together(site, [
+    await awaitAll(site, [
       alder.sh(`${start('docker', 'ledger', '-v /data')}; ${start('docker', 'queue')}`),
       birch.sh(`${start('docker', 'ledger')}; ${start('podman', 'queue', '-v /data')}`),
     ]);

@@ -2,7 +2,7 @@
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import { run } from '../../support/run.ts';
-import { note, type Site } from '../systemd/site.ts';
+import { logEvent, type Site } from '../systemd/site.ts';
 
 interface Answer {
   readonly askedAtMs: number;
@@ -15,9 +15,9 @@ interface Answer {
 const pauseMs = 300;
 
 /** A client is served once this many requests in a row have reached the database. */
-const streak = 4;
+const requiredSuccesses = 4;
 
-function endOf({ services }: Answer): string {
+function lastService({ services }: Answer): string {
   return services.at(-1) ?? 'nothing';
 }
 
@@ -42,15 +42,16 @@ export class Client {
 
   /** Says why the client has not been served since that time, as a problem for `settle`. */
   outages(sinceMs: number): readonly string[] {
-    const last = this.#since(sinceMs).slice(-streak);
+    const last = this.#since(sinceMs).slice(-requiredSuccesses);
     const complete = last.filter(({ services }) => services.length === this.#expected.length);
-    if (complete.length === streak) return [];
-    return [`the last requests to ${this.#url} reached ${last.map(endOf).join(', ')}`];
+    if (complete.length === requiredSuccesses) return [];
+    return [`the last requests to ${this.#url} reached ${last.map(lastService).join(', ')}`];
   }
 
   /** Counts the requests since that time that got no further than this service. */
   endedAt(service: string, sinceMs: number): number {
-    return this.#since(sinceMs).filter((answer) => endOf(answer).endsWith(`/${service}`)).length;
+    return this.#since(sinceMs).filter((answer) => lastService(answer).endsWith(`/${service}`))
+      .length;
   }
 
   /** Counts the containers of the application that have answered since that time. */
@@ -68,8 +69,8 @@ export class Client {
       if (answer.services.some((service, at) => service !== this.#expected[at]))
         throw new Error(`${this.#url} was answered by ${answer.services.join(' > ')}`);
       const previous = this.#answers.at(-1);
-      if (previous === undefined || endOf(previous) !== endOf(answer))
-        note(this.#site, `${this.#url} reaches ${endOf(answer)}`);
+      if (previous === undefined || lastService(previous) !== lastService(answer))
+        logEvent(this.#site, `${this.#url} reaches ${lastService(answer)}`);
       this.#answers.push(answer);
       await sleep(pauseMs);
     }

@@ -26,7 +26,7 @@ const buildImage = `cp -a /srv/busybox /run/stack; cd /run/stack
   rm -r /run/stack`;
 
 /** A CGI script. It writes to Redis, and asks on the same connection which one that was. `?bare` omits the project from the name. */
-function application(project: Project): string {
+function applicationScript(project: Project): string {
   return `#!/bin/sh
 db=db.${project}.hedgerow.internal
 [ "$QUERY_STRING" != bare ] || db=db.hedgerow.internal
@@ -36,7 +36,7 @@ printf 'Answered-By: ${project}/app\\nReplica: %s\\n\\n' "$(hostname)"
 `;
 }
 
-function nginx(project: Project, server: string): string {
+function nginxConfig(project: Project, server: string): string {
   return `daemon off; user root; pid /tmp/nginx.pid; events {}
 http {
   access_log off;
@@ -45,12 +45,12 @@ http {
 }`;
 }
 
-function recipe(project: Project): string {
+function documentedProxyConfig(project: Project): string {
   return openPage('how-to/docker.md').file('proxy/default.conf').replace('.shop.', `.${project}.`);
 }
 
 /** It names the container, because the service's name would lead it to replicas that the test removes again. */
-function resolveOnce(project: Project): string {
+function resolveOnceConfig(project: Project): string {
   return `server {
   listen 80;
   location / {
@@ -94,9 +94,9 @@ export async function installProjects(server: Server): Promise<void> {
   for (const project of ['shop', 'wiki'] as const) {
     const files = {
       'compose.yaml': composeFile(project),
-      'proxy.conf': nginx(project, recipe(project)),
-      'plain.conf': nginx(project, resolveOnce(project)),
-      'app/cgi-bin/visit': application(project),
+      'proxy.conf': nginxConfig(project, documentedProxyConfig(project)),
+      'plain.conf': nginxConfig(project, resolveOnceConfig(project)),
+      'app/cgi-bin/visit': applicationScript(project),
       'db/cgi-bin/visit': `#!/bin/sh\nprintf 'Answered-By: ${project}/db\\n\\n'`,
     };
     const writes = Object.entries(files).map(

@@ -35,11 +35,14 @@ function overrideFile(layout: StandardProject): string {
 
 function override(layout: StandardProject, project: string): string {
   const guide = parse(openPage('how-to/docker.md').file('wiki/compose.override.yaml'));
-  const joined = { ...guide.services.app, ...(layout === 'tracker' && { networks: ['hedgerow'] }) };
+  const webOverride = {
+    ...guide.services.app,
+    ...(layout === 'tracker' && { networks: ['hedgerow'] }),
+  };
   return stringify({
     ...guide,
     ...(project !== layout && { name: project }),
-    services: { web: { ...(layout === 'blog' && { ports: [`${relayPort}:80`] }), ...joined } },
+    services: { web: { ...(layout === 'blog' && { ports: [`${relayPort}:80`] }), ...webOverride } },
   });
 }
 

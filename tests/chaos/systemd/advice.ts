@@ -2,12 +2,12 @@
 // It deletes no state and stops no container, so advice that needs either fails: no fault of the run justifies it.
 
 import type { Status } from '@hedgerow/node-agent';
-import { ailments, statusOf } from './health.ts';
-import { commandInError, type Knowledge, listedCommand } from './printedCommands.ts';
-import { attempt, note, type Server, type Site, settle } from './site.ts';
+import { healthProblems, statusOf } from './health.ts';
+import { commandInError, listedCommand, type OperatorKnowledge } from './printedCommands.ts';
+import { logEvent, type Server, type Site, tryCommand, untilNoProblems } from './site.ts';
 
 /** A host has this long to act on a command. If it then advises the same again, the advice is circular. */
-const effectMs = 30_000;
+const adviceEffectTimeoutMs = 30_000;
 
 /** When each command ended, by host and command. */
 type History = Map<string, number>;
@@ -15,8 +15,8 @@ type History = Map<string, number>;
 /** Rejects if advice is refused or circular, or if the cluster stays unhealthy without any that applies. */
 export async function followAdvice(site: Site): Promise<void> {
   const history: History = new Map();
-  await settle(site, () => takeOneStep(site, history), 2_000);
-  note(site, `the cluster is healthy after ${history.size} command(s)`);
+  await untilNoProblems(site, () => takeOneStep(site, history), 2_000);
+  logEvent(site, `the cluster is healthy after ${history.size} command(s)`);
 }
 
 /** Types at most one command, because it may change the advice of every host. Returns what was wrong before. */
@@ -25,29 +25,30 @@ async function takeOneStep(site: Site, history: History): Promise<readonly strin
   const running = statuses.filter((status) => status !== undefined);
   if (new Set(running.map(({ network }) => network)).size > 1)
     throw new Error(`the advice has founded a second cluster: ${[...history.keys()]}`);
-  const ill = site.servers
-    .map((server, at) => ({ server, problems: ailments(statuses[at], running) }))
+  const unhealthy = site.servers
+    .map((server, at) => ({ server, problems: healthProblems(statuses[at], running) }))
     .filter(({ problems }) => problems.length > 0);
-  for (const { server } of ill) {
+  for (const { server } of unhealthy) {
     const { code, stdout, stderr } = await server.try('hedgerow status');
-    const known = knowledgeOf(site, running);
-    const command = code === 0 ? listedCommand(stdout, known) : commandInError(stderr, known);
+    const knowledge = operatorKnowledge(site, running);
+    const command =
+      code === 0 ? listedCommand(stdout, knowledge) : commandInError(stderr, knowledge);
     if (command === undefined) continue;
-    const place = site.servers.find(({ name }) => stdout.includes(`Run this on ${name}`));
-    await typeOnce(site, place ?? server, command, history);
+    const targetServer = site.servers.find(({ name }) => stdout.includes(`Run this on ${name}`));
+    await runAdviceOnce(site, targetServer ?? server, command, history);
     break;
   }
-  return ill.map(({ server, problems }) => `${server.name}: ${problems.join(', ')}`);
+  return unhealthy.map(({ server, problems }) => `${server.name}: ${problems.join(', ')}`);
 }
 
-function knowledgeOf({ servers }: Site, running: readonly Status[]): Knowledge {
+function operatorKnowledge({ servers }: Site, running: readonly Status[]): OperatorKnowledge {
   return {
     running: [...servers.map(({ name }) => name), ...running.map(({ member }) => member)],
     isOnlyHost: servers.length === 1,
   };
 }
 
-async function typeOnce(
+async function runAdviceOnce(
   site: Site,
   server: Server,
   command: string,
@@ -56,11 +57,11 @@ async function typeOnce(
   const entry = `"${command}" on ${server.name}`;
   const endedMs = history.get(entry);
   if (endedMs !== undefined) {
-    if (performance.now() - endedMs < effectMs) return;
+    if (performance.now() - endedMs < adviceEffectTimeoutMs) return;
     throw new Error(`the advice leads in a circle: ${[...history.keys(), entry].join(', ')}`);
   }
   const script = await scriptFor(site, server, command);
-  const { code, stdout, stderr } = await attempt(site, server, script);
+  const { code, stdout, stderr } = await tryCommand(site, server, script);
   if (code !== 0) throw new Error(`the advice ${entry} was refused:\n${stdout}${stderr}`);
   history.set(entry, performance.now());
 }
@@ -69,7 +70,7 @@ const printSubnet = "docker network inspect hedgerow -f '{{(index .IPAM.Config 0
 
 /** Fills in the words in capitals, and confirms the command if it would ask. */
 async function scriptFor(site: Site, server: Server, command: string): Promise<string> {
-  if (command.startsWith('hedgerow agent ')) return inPlaceOfService(command);
+  if (command.startsWith('hedgerow agent ')) return manualStartScript(command);
   let line = command.replace('CIDR', `$(${printSubnet})`);
   if (line.includes('FILE')) {
     await server.sh(`umask 077; echo ${site.authorityKey} | base64 -d >authority.key`);
@@ -81,7 +82,7 @@ async function scriptFor(site: Site, server: Server, command: string): Promise<s
 }
 
 /** Starts the agent once by hand, and then returns to the service. */
-function inPlaceOfService(command: string): string {
+function manualStartScript(command: string): string {
   return `systemctl stop hedgerow; ${command} &
     until hedgerow status >/dev/null 2>&1; do kill -0 $!; sleep 1; done
     kill $!; wait; systemctl start hedgerow
@@ -90,7 +91,7 @@ function inPlaceOfService(command: string): string {
 
 async function tokenFor(site: Site, joining: Server): Promise<string> {
   for (const server of site.servers.filter((each) => each !== joining)) {
-    const { stdout } = await attempt(site, server, 'hedgerow up --json');
+    const { stdout } = await tryCommand(site, server, 'hedgerow up --json');
     const { token } = JSON.parse(stdout || '{}');
     if (token) return token;
   }

@@ -2,7 +2,7 @@
 
 import { containersOn } from './containers.ts';
 import { type Reply, requestFromAll } from './requests.ts';
-import { note, type Server, type Site, settle } from './site.ts';
+import { logEvent, type Server, type Site, untilNoProblems } from './site.ts';
 
 /** Lists the addresses that are live twice, and the containers that run although their user stopped them. */
 export function violations({ installed }: Site): readonly string[] {
@@ -28,7 +28,7 @@ export function checkSafety(site: Site): void {
 }
 
 /** The result of one round of requests between the containers of some hosts. */
-export interface Survey {
+export interface ConnectivityReport {
   /** The requests that another container answered. None may occur, even during a recovery. */
   readonly wrongAnswers: readonly string[];
   /** The containers that do not run, or else the requests that need an answer and got none. */
@@ -36,7 +36,7 @@ export interface Survey {
 }
 
 /** Lets each running container of these hosts ask every other, by name and at the address that its clients kept. */
-export async function survey(servers: readonly Server[]): Promise<Survey> {
+export async function probeConnectivity(servers: readonly Server[]): Promise<ConnectivityReport> {
   const wanted = servers.flatMap((server) => [...server.wanted]);
   const running = servers
     .flatMap(containersOn)
@@ -61,18 +61,21 @@ function needsAnswer({ to, isKeptAddress }: Reply): boolean {
 
 /** Waits until every container of these hosts runs and reaches every other. Rejects at the first wrong answer. */
 export async function checkService(site: Site, servers: readonly Server[]): Promise<void> {
-  await settle(site, async () => {
+  await untilNoProblems(site, async () => {
     checkSafety(site);
-    const { wrongAnswers, outages } = await survey(servers);
+    const { wrongAnswers, outages } = await probeConnectivity(servers);
     site.failure.signal.throwIfAborted();
     if (wrongAnswers.length > 0) throw new Error(wrongAnswers.join('; '));
     return outages;
   });
-  for (const server of servers) keepNewAddresses(server);
-  note(site, `the containers of ${servers.map(({ name }) => name).join(', ')} reach each other`);
+  for (const server of servers) recordNewAddresses(server);
+  logEvent(
+    site,
+    `the containers of ${servers.map(({ name }) => name).join(', ')} reach each other`,
+  );
 }
 
-function keepNewAddresses(server: Server): void {
+function recordNewAddresses(server: Server): void {
   const { wanted, keptAddresses } = server;
   for (const { name, addresses } of containersOn(server)) {
     const [address] = addresses;

@@ -14,11 +14,11 @@ export interface Container {
 }
 
 /** Each container serves its name as /hostname. As process 1, the server would ignore SIGTERM. */
-const serve = 'httpd -f -h /etc';
+const serverCommand = 'httpd -f -h /etc';
 
 /** Returns the command that starts a container with this restart policy. */
 export function runCommand(runtime: Runtime, name: string, policy: string): string {
-  return `${runtime} run -d --name ${name} --hostname ${name} --restart ${policy} --stop-signal KILL --network hedgerow busybox ${serve}`;
+  return `${runtime} run -d --name ${name} --hostname ${name} --restart ${policy} --stop-signal KILL --network hedgerow busybox ${serverCommand}`;
 }
 
 /** Starts the containers that must survive every fault, and in each runtime one that its user then stops. */

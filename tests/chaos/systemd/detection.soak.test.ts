@@ -6,9 +6,9 @@ import { createCleanup } from '../../support/cleanup.ts';
 import { requires } from '../../support/requires.ts';
 import { mustRun } from '../../support/run.ts';
 import { until } from '../../support/until.ts';
-import { checkService, survey, violations } from './checks.ts';
+import { checkService, probeConnectivity, violations } from './checks.ts';
 import { type Container, containersOn, runCommand } from './containers.ts';
-import { bootWith, endHardships } from './hardships.ts';
+import { bootWithFaults, clearBootFaults } from './hardships.ts';
 import { setUp } from './operator.ts';
 import { needs } from './run.ts';
 import { createSite, plugIn, type Server, type Site, unplug } from './site.ts';
@@ -20,7 +20,7 @@ describe.skipIf(requires(needs))('the checks of the systemd chaos test', () => {
   let alder: Server;
   let birch: Server;
   const outages = async (servers: readonly Server[]): Promise<readonly string[]> =>
-    (await survey(servers)).outages;
+    (await probeConnectivity(servers)).outages;
   const find = (wanted: string): Container =>
     site.servers.flatMap(containersOn).find(({ name }) => name === wanted) as Container;
 
@@ -73,11 +73,11 @@ describe.skipIf(requires(needs))('the checks of the systemd chaos test', () => {
     const clocks = async (): Promise<string> => (await birch.try('hedgerow doctor')).stdout;
     const write = 'head -c 1M /dev/zero >/var/lib/written';
     await birch.shutDown();
-    await bootWith(site, birch, { clockOffset: '-30m', isDiskFull: true });
+    await bootWithFaults(site, birch, { clockOffset: '-30m', isDiskFull: true });
     await checkService(site, site.servers);
     expect(await clocks()).toMatch(/(29|30) min/);
     expect((await birch.try(write)).stderr).toContain('No space left');
-    await endHardships(birch);
+    await clearBootFaults(birch);
     await expect.poll(clocks).toContain('the clock agrees');
     await birch.sh(write);
   });

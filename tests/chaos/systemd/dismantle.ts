@@ -1,18 +1,19 @@
 // The end of a run: every host runs `down`, without --force and without a confirmation that dead hosts never boot again.
 
-import { together } from '../cluster.ts';
+import { awaitAll } from '../cluster.ts';
 import { statusOf } from './health.ts';
-import { attempt, type Server, type Site } from './site.ts';
+import { type Server, type Site, tryCommand } from './site.ts';
 
 /** Rejects if a host refuses `down`, or keeps a device, a route or a member afterwards. */
 export async function dismantle(site: Site): Promise<void> {
-  await together(site, site.servers.map(removeContainers));
+  await awaitAll(site, site.servers.map(removeContainers));
   await skipHoldDowns(site);
   for (const server of site.servers) {
-    const { code, stderr } = await attempt(site, server, 'hedgerow down --yes');
+    const { code, stderr } = await tryCommand(site, server, 'hedgerow down --yes');
     if (code !== 0) throw new Error(`${server.name} refuses "hedgerow down": ${stderr}`);
-    const left = await server.sh(listLeftovers);
-    if (left !== '') throw new Error(`"hedgerow down" left this on ${server.name}: ${left}`);
+    const leftovers = await server.sh(listLeftovers);
+    if (leftovers !== '')
+      throw new Error(`"hedgerow down" left this on ${server.name}: ${leftovers}`);
   }
 }
 
@@ -32,7 +33,7 @@ async function skipHoldDowns(site: Site): Promise<void> {
   const statuses = await Promise.all(site.servers.map(statusOf));
   const pools = statuses.flatMap((status) => status?.pools ?? []);
   if (pools.every(({ holdDownLeftMs }) => holdDownLeftMs === undefined)) return;
-  await together(
+  await awaitAll(
     site,
     site.servers.map((server) => server.sh(shortHoldDown)),
   );

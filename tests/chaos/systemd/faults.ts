@@ -2,18 +2,18 @@
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import { until } from '../../support/until.ts';
-import { together } from '../cluster.ts';
+import { awaitAll } from '../cluster.ts';
 import { followAdvice } from './advice.ts';
 import { checkService } from './checks.ts';
-import { bootWith } from './hardships.ts';
+import { bootWithFaults } from './hardships.ts';
 import { statusOf } from './health.ts';
 import { replace } from './operator.ts';
 import type { Activity, Boot, DiskChange, Fault, Outage, Partition, Restart } from './schedule.ts';
-import { attempt, plugIn, type Server, type Site, unplug } from './site.ts';
+import { plugIn, type Server, type Site, tryCommand, unplug } from './site.ts';
 import type { User } from './user.ts';
 
 /** Resolves when every host has power and a network again. */
-export function strike(site: Site, user: User, fault: Fault): Promise<void> {
+export function injectFault(site: Site, user: User, fault: Fault): Promise<void> {
   switch (fault.kind) {
     case 'power cut':
     case 'reboot':
@@ -44,7 +44,7 @@ async function outage(site: Site, user: User, { kind, boots, gapMs }: Outage): P
     if (kind !== 'reboot') await server.cutPower();
   };
   const turnOn = async (boot: Boot): Promise<void> => {
-    await bootWith(site, serverOf(site, boot), boot);
+    await bootWithFaults(site, serverOf(site, boot), boot);
     user.begin(boot);
   };
   const connectAndTurnOn = async (boot: Boot): Promise<void> => {
@@ -54,11 +54,11 @@ async function outage(site: Site, user: User, { kind, boots, gapMs }: Outage): P
   const [first, ...others] = boots as [Boot, ...Boot[]];
   const hasGap = site.servers.length > 1 && gapMs > 0;
   const isCutOff = hasGap && others.length === 0;
-  await together(site, boots.map(turnOff));
+  await awaitAll(site, boots.map(turnOff));
   await (isCutOff ? turnOn(first) : connectAndTurnOn(first));
-  if (hasGap) await stayAlone(site, serverOf(site, first), gapMs);
+  if (hasGap) await runIsolated(site, serverOf(site, first), gapMs);
   if (isCutOff) await plugIn(site, serverOf(site, first));
-  await together(site, others.map(connectAndTurnOn));
+  await awaitAll(site, others.map(connectAndTurnOn));
 }
 
 async function partition(site: Site, user: User, fault: Partition): Promise<void> {
@@ -70,19 +70,19 @@ async function partition(site: Site, user: User, fault: Partition): Promise<void
   }
   user.begin(fault.inside);
   user.begin(fault.outside);
-  await stayAlone(site, server, fault.lengthMs);
+  await runIsolated(site, server, fault.lengthMs);
   await plugIn(site, server);
 }
 
 /** With the default settings, a host must run its containers before it reaches the others. */
-async function stayAlone(site: Site, server: Server, atLeastMs: number): Promise<void> {
+async function runIsolated(site: Site, server: Server, atLeastMs: number): Promise<void> {
   await sleep(atLeastMs);
   if (site.settings === 'defaults') await checkService(site, [server]);
 }
 
 async function changeDisks(site: Site, { kind, hosts }: DiskChange): Promise<void> {
   const servers = site.servers.filter((_, at) => hosts.includes(at));
-  await together(site, servers.map(kind === 'restore' ? restore : renewMachineId));
+  await awaitAll(site, servers.map(kind === 'restore' ? restore : renewMachineId));
   await followAdvice(site);
 }
 
@@ -102,7 +102,7 @@ async function restore(server: Server): Promise<void> {
 async function restart(site: Site, user: User, { script, activity }: Restart): Promise<void> {
   const server = serverOf(site, activity);
   user.begin(activity);
-  await attempt(site, server, script);
+  await tryCommand(site, server, script);
   // Containers run on without an agent, so the checks could pass before a killed one is back.
   await server.sh('hedgerow status --wait ready');
 }

@@ -1,7 +1,7 @@
 // Boots a host with a wrong clock or a full disk.
 
-import type { Hardships } from './schedule.ts';
-import { note, type Server, type Site } from './site.ts';
+import type { BootFaults } from './schedule.ts';
+import { logEvent, type Server, type Site } from './site.ts';
 
 const clockFile = '/run/clock-offset';
 const fillerFile = '/var/lib/filler';
@@ -23,21 +23,21 @@ function moveClock(offset: string): string {
 const fillDisk = `fallocate --length 2G ${fillerFile} 2>/dev/null || :
   cat /dev/zero >>${fillerFile} 2>/dev/null || :`;
 
-/** Turns a host on. The hardships last until `endHardships`. */
-export async function bootWith(
+/** Turns a host on. The hardships last until `clearBootFaults`. */
+export async function bootWithFaults(
   site: Site,
   server: Server,
-  { clockOffset, isDiskFull }: Hardships,
+  { clockOffset, isDiskFull }: BootFaults,
 ): Promise<void> {
   const clock = clockOffset ? `, with its clock at ${clockOffset}` : '';
-  note(site, `${server.name} boots${clock}${isDiskFull ? ', with a full disk' : ''}`);
+  logEvent(site, `${server.name} boots${clock}${isDiskFull ? ', with a full disk' : ''}`);
   await server.powerOn(
     `${clockOffset ? moveClock(clockOffset) : ''}\n${isDiskFull ? fillDisk : ''}`,
   );
 }
 
 /** Steps the clock to the true time, as NTP would, and makes room on the disk. */
-export async function endHardships(server: Server): Promise<void> {
+export async function clearBootFaults(server: Server): Promise<void> {
   await server.sh(
     `echo +0 >${clockFile}.new; mv ${clockFile}.new ${clockFile}; rm -f ${fillerFile}`,
   );

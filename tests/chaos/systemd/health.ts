@@ -10,7 +10,7 @@ export async function statusOf(server: Server): Promise<Status | undefined> {
 }
 
 /** Lists what is wrong with one host. `running` has the status of each host whose agent answers. */
-export function ailments(status: Status | undefined, running: readonly Status[]): string[] {
+export function healthProblems(status: Status | undefined, running: readonly Status[]): string[] {
   if (status === undefined) return ['its agent does not answer'];
   const { state, alarms, waiting, peers } = status;
   const members = [status, ...peers.filter(({ gone }) => !gone)];
@@ -18,14 +18,14 @@ export function ailments(status: Status | undefined, running: readonly Status[])
   return [
     ...(state === 'ready' ? [] : [`it is ${state}`]),
     ...[...alarms, ...faults].map(({ message }) => message),
-    ...without(members, running).map((name) => `its member ${name} does not run`),
-    ...without(running, members).map((name) => `${name} is not in its cluster`),
+    ...namesMissingFrom(members, running).map((name) => `its member ${name} does not run`),
+    ...namesMissingFrom(running, members).map((name) => `${name} is not in its cluster`),
   ];
 }
 
 type Members = readonly Pick<Status, 'member' | 'name'>[];
 
-function without(all: Members, others: Members): readonly string[] {
+function namesMissingFrom(all: Members, others: Members): readonly string[] {
   return all
     .filter(({ member }) => !others.some((other) => other.member === member))
     .map(({ name }) => name);

@@ -1,17 +1,17 @@
 // An operator who sets up and replaces hosts with the commands that `up` prints.
 
-import { together } from '../cluster.ts';
+import { awaitAll } from '../cluster.ts';
 import { startServices } from './containers.ts';
 import type { Replacement } from './schedule.ts';
 import {
-  attempt,
+  commandProblems,
   installServer,
-  note,
-  refusalOf,
-  retryMs,
+  logEvent,
+  retryDelayMs,
   type Server,
   type Site,
-  settle,
+  tryCommand,
+  untilNoProblems,
 } from './site.ts';
 
 /** What `hedgerow up --json` tells the operator to run next. */
@@ -23,7 +23,7 @@ interface Advice {
 /** Creates the cluster, and starts the containers of each host. */
 export async function setUp(site: Site, hosts: number): Promise<void> {
   await createCluster(site, hosts);
-  await together(site, site.servers.map(startServices));
+  await awaitAll(site, site.servers.map(startServices));
 }
 
 /** Installs the hosts, and joins them with one token of the first, as a script does. */
@@ -31,7 +31,7 @@ export async function createCluster(site: Site, hosts: number): Promise<void> {
   const install = async (name: string, at: number): Promise<void> => {
     site.servers[at] = await installServer(site, name);
   };
-  await together(site, ['alder', 'birch', 'cedar'].slice(0, hosts).map(install));
+  await awaitAll(site, ['alder', 'birch', 'cedar'].slice(0, hosts).map(install));
   const [first, ...others] = site.servers as [Server, ...Server[]];
   const pool = site.settings === 'small pool' ? '--pool default=10.50.0.0/24' : '';
   const { token }: Advice = JSON.parse(await up(site, first, `--json ${pool}`));
@@ -42,7 +42,7 @@ export async function createCluster(site: Site, hosts: number): Promise<void> {
 async function up(site: Site, server: Server, args: string): Promise<string> {
   const flags = site.settings === 'no offline blocks' ? '--offline-blocks 0' : '';
   const printed = await server.sh(`hedgerow up ${args} ${flags}`);
-  note(site, `${server.name} is up`);
+  logEvent(site, `${server.name} is up`);
   return printed;
 }
 
@@ -52,18 +52,18 @@ export async function replace(site: Site, { host, joinsFirst }: Replacement): Pr
   const sponsor = site.servers.find((server) => server !== old) ?? old;
   await sponsor.sh(`umask 077; echo ${site.authorityKey} | base64 -d >authority.key`);
   if (sponsor !== old) await old.cutPower();
-  const fresh = joinsFirst
+  const newServer = joinsFirst
     ? await installServer(site, 'dogwood')
     : await installServer(site, old.name, old.network);
-  site.servers[host] = fresh;
-  const { token, forget: commands = [] } = await advice(site, sponsor, sponsor !== old);
+  site.servers[host] = newServer;
+  const { token, forget: commands = [] } = await waitForAdvice(site, sponsor, sponsor !== old);
   // A new disk in the old machine lets the operator confirm that the old one never boots again. Its addresses then return at once.
   const lines = commands.map((command) => (joinsFirst ? command : `${command} --now`));
   const remove = (): Promise<void> =>
     sponsor === old ? takeDown(old) : forget(site, sponsor, lines);
   if (!joinsFirst) await remove();
-  await up(site, fresh, token);
-  await startServices(fresh);
+  await up(site, newServer, token);
+  await startServices(newServer);
   if (joinsFirst) await remove();
 }
 
@@ -73,21 +73,23 @@ async function takeDown(server: Server): Promise<void> {
 }
 
 /** Repeats `up` until it prints a token and, if a host is dead, the command that forgets it. */
-async function advice(site: Site, on: Server, hasDeadHost: boolean): Promise<Advice> {
+async function waitForAdvice(site: Site, server: Server, hasDeadHost: boolean): Promise<Advice> {
   let printed: Partial<Advice> = {};
   const pollUp = async (): Promise<readonly string[]> => {
-    printed = JSON.parse((await attempt(site, on, 'hedgerow up --json')).stdout || '{}');
-    if (!printed.token) return [`up prints no token on ${on.name}`];
-    return hasDeadHost && !printed.forget?.length ? [`up names no dead host on ${on.name}`] : [];
+    printed = JSON.parse((await tryCommand(site, server, 'hedgerow up --json')).stdout || '{}');
+    if (!printed.token) return [`up prints no token on ${server.name}`];
+    return hasDeadHost && !printed.forget?.length
+      ? [`up names no dead host on ${server.name}`]
+      : [];
   };
-  await settle(site, pollUp, retryMs);
+  await untilNoProblems(site, pollUp, retryDelayMs);
   return printed as Advice;
 }
 
 /** Repeats each command while the guardians cannot tell yet that the host is off. */
-async function forget(site: Site, on: Server, commands: readonly string[]): Promise<void> {
+async function forget(site: Site, server: Server, commands: readonly string[]): Promise<void> {
   for (const command of commands) {
     const line = `${command.replace('FILE', 'authority.key')} --yes`;
-    await settle(site, () => refusalOf(site, on, line), retryMs);
+    await untilNoProblems(site, () => commandProblems(site, server, line), retryDelayMs);
   }
 }

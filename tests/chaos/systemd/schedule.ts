@@ -16,14 +16,14 @@ export interface Activity {
 }
 
 /** What a host finds when it boots. */
-export interface Hardships {
+export interface BootFaults {
   /** How far the clock is from that of the last boot, as libfaketime writes it: `-30m`, `+13h`. */
   readonly clockOffset?: string;
   readonly isDiskFull?: boolean;
 }
 
 /** A host boots, and a user works on it. */
-export interface Boot extends Activity, Hardships {}
+export interface Boot extends Activity, BootFaults {}
 
 /**
  * The hosts of `boots` go off together. The first boots alone, and the others follow after `gapMs`.
@@ -112,9 +112,9 @@ export function drawSchedule(seed: number): Schedule {
     'small pool',
   ] as const);
   // A host without offline blocks stays alone for longer than the runtimes wait for an address.
-  const aloneMs = settings === 'defaults' ? 1_000 : 40_000;
+  const isolationMs = settings === 'defaults' ? 1_000 : 40_000;
   const faults: Fault[] = [
-    ...drawOutages(random, hosts, aloneMs),
+    ...drawOutages(random, hosts, isolationMs),
     {
       kind: 'restart',
       script: `${pick(random, agentRestarts)}; ${pick(random, runtimeRestarts)}`,
@@ -131,7 +131,7 @@ export function drawSchedule(seed: number): Schedule {
     const inside = drawActivity(random, host);
     const outside = drawActivity(random, (host + 1) % hosts);
     const losesPower = random.chance(0.3);
-    const lengthMs = (losesPower ? aloneMs : 4_000) + random.below(10_000);
+    const lengthMs = (losesPower ? isolationMs : 4_000) + random.below(10_000);
     faults.push({ kind: 'partition', inside, outside, losesPower, lengthMs });
   }
   const ordered = shuffled(faults, random);
@@ -153,10 +153,11 @@ function drawDiskChanges(random: Random, hosts: number): readonly DiskChange[] {
 }
 
 /** Keeps only the faults of these kinds. Throws if the schedule lacks one. */
-export function withOnly(schedule: Schedule, kinds: readonly string[]): Schedule {
-  const drawn: readonly string[] = schedule.faults.map(({ kind }) => kind);
-  const unknown = kinds.find((kind) => !drawn.includes(kind));
-  if (unknown !== undefined) throw new Error(`This seed has no fault "${unknown}", only: ${drawn}`);
+export function filterFaults(schedule: Schedule, kinds: readonly string[]): Schedule {
+  const drawnKinds: readonly string[] = schedule.faults.map(({ kind }) => kind);
+  const unknown = kinds.find((kind) => !drawnKinds.includes(kind));
+  if (unknown !== undefined)
+    throw new Error(`This seed has no fault "${unknown}", only: ${drawnKinds}`);
   return { ...schedule, faults: schedule.faults.filter(({ kind }) => kinds.includes(kind)) };
 }
 
@@ -164,7 +165,7 @@ export function withOnly(schedule: Schedule, kinds: readonly string[]): Schedule
  * In one short outage, the first host boots with a clock that is behind, and in the other with one that is far ahead.
  * In one of the three outages, its disk is full.
  */
-function drawOutages(random: Random, hosts: number, aloneMs: number): readonly Outage[] {
+function drawOutages(random: Random, hosts: number, isolationMs: number): readonly Outage[] {
   const wrongClocks = shuffled([pick(random, clocksBehind), pick(random, clocksAhead)], random);
   const fullDiskAt = pick(random, ['power cut', 'reboot', 'long outage'] as const);
   const drawBoots = (kind: Outage['kind']): Boot[] =>
@@ -177,12 +178,12 @@ function drawOutages(random: Random, hosts: number, aloneMs: number): readonly O
     boots: drawBoots(kind)
       .slice(0, pick(random, [1, 2, 3]))
       .map((boot, at) => (at === 0 ? { ...boot, clockOffset } : boot)),
-    gapMs: pick(random, [0, 5_000, aloneMs]),
+    gapMs: pick(random, [0, 5_000, isolationMs]),
   });
   const longOutage = (clockOffset: string): Outage => ({
     kind: 'long outage',
     boots: drawBoots('long outage').map((boot) => ({ ...boot, clockOffset })),
-    gapMs: aloneMs,
+    gapMs: isolationMs,
   });
   return [
     shortOutage('power cut', wrongClocks[0] as string),

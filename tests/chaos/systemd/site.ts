@@ -5,7 +5,7 @@ import { type BareHost, createBareHost, installPackage } from '../../packages/ba
 import { builtPackage } from '../../packages/builtPackage.ts';
 import type { Cleanup } from '../../support/cleanup.ts';
 import type { Host } from '../../support/namespaces.ts';
-import type { Ran } from '../../support/run.ts';
+import type { RunResult } from '../../support/run.ts';
 import { createSubnets, type Subnets, shellIn } from '../../support/subnets.ts';
 import { createHome } from '../../support/testNode.ts';
 import type { Schedule } from './schedule.ts';
@@ -46,7 +46,7 @@ const extraPackages = ['dnsmasq-base', 'libfaketime', 'nginx', 'redis-server'];
 const recoveryTimeoutMs = 240_000;
 
 /** A user waits this long before repeating a refused command. */
-export const retryMs = 8_000;
+export const retryDelayMs = 8_000;
 
 /** Creates a site without hosts. */
 export async function createSite(
@@ -75,14 +75,14 @@ export async function createSite(
   };
 }
 
-/** Boots a new host and installs the package, or the file `debian`. It gets a new address, unless `reused` is the network of a dead host. */
+/** Boots a new host and installs the package, or the file `debian`. It gets a new address, unless `reusedNetwork` is the network of a dead host. */
 export async function installServer(
   site: Site,
   name: string,
-  reused?: Host,
+  reusedNetwork?: Host,
   debian?: string,
 ): Promise<Server> {
-  const network = reused ?? (await site.subnets.addHost(name));
+  const network = reusedNetwork ?? (await site.subnets.addHost(name));
   const host = await createBareHost(site.cleanup, {
     name,
     on: network,
@@ -103,7 +103,7 @@ export async function installServer(
   site.installed.push(server);
   if (site.hasPodmanRestart) await host.sh('systemctl enable --now podman-restart');
   await host.sh(installPackage);
-  note(site, `${name} is installed at ${host.address}`);
+  logEvent(site, `${name} is installed at ${host.address}`);
   return server;
 }
 
@@ -118,34 +118,37 @@ export async function plugIn({ subnets }: Site, { address }: Server): Promise<vo
 }
 
 /** Prints a line of the timeline. Its time is in UTC, like that of the journals. */
-export function note({ label }: Site, text: string): void {
+export function logEvent({ label }: Site, text: string): void {
   process.stderr.write(`${label} ${new Date().toISOString().slice(11, 21)} ${text}\n`);
 }
 
 /** Runs a command that may be refused, and notes the result. Rejects if it prints a stack trace. */
-export async function attempt(site: Site, server: Server, command: string): Promise<Ran> {
+export async function tryCommand(site: Site, server: Server, command: string): Promise<RunResult> {
   const ran = await server.try(command);
   const result = ran.code === 0 ? 'done' : `exit ${ran.code}: ${ran.stderr.trim().slice(-600)}`;
-  note(site, `${server.name}$ ${command.slice(0, 70)} (${Math.round(ran.ms / 1000)} s) ${result}`);
+  logEvent(
+    site,
+    `${server.name}$ ${command.slice(0, 70)} (${Math.round(ran.ms / 1000)} s) ${result}`,
+  );
   if (/^\s+at .*:\d+:\d+/m.test(ran.stderr)) throw new Error(`${command} crashed: ${ran.stderr}`);
   return ran;
 }
 
-/** Attempts a command, and returns its refusal as a problem for `settle`. */
-export async function refusalOf(
+/** Attempts a command, and returns its refusal as a problem for `untilNoProblems`. */
+export async function commandProblems(
   site: Site,
   server: Server,
   command: string,
 ): Promise<readonly string[]> {
-  const { code, stderr } = await attempt(site, server, command);
+  const { code, stderr } = await tryCommand(site, server, command);
   return code === 0 ? [] : [`${server.name} refuses "${command}": ${stderr}`];
 }
 
 /** Repeats `findProblems`, ever less often, until it returns no problem. Rejects with those that remain. */
-export async function settle(
+export async function untilNoProblems(
   site: Site,
   findProblems: () => readonly string[] | Promise<readonly string[]>,
-  shortestPauseMs = 500,
+  minPauseMs = 500,
 ): Promise<void> {
   const beganMs = performance.now();
   for (;;) {
@@ -154,6 +157,6 @@ export async function settle(
     if (problems.length === 0) return;
     const waitedMs = performance.now() - beganMs;
     if (waitedMs > recoveryTimeoutMs) throw new Error(problems.join('; '));
-    await sleep(Math.max(shortestPauseMs, waitedMs / 10));
+    await sleep(Math.max(minPauseMs, waitedMs / 10));
   }
 }

@@ -1,10 +1,17 @@
 // A user who types commands and starts containers during a fault. Hedgerow may refuse them then, but not after it has recovered.
 
 import { setTimeout as sleep } from 'node:timers/promises';
-import { together } from '../cluster.ts';
+import { awaitAll } from '../cluster.ts';
 import { containersOn, runCommand } from './containers.ts';
 import type { Activity, Runtime } from './schedule.ts';
-import { attempt, refusalOf, retryMs, type Server, type Site, settle } from './site.ts';
+import {
+  commandProblems,
+  retryDelayMs,
+  type Server,
+  type Site,
+  tryCommand,
+  untilNoProblems,
+} from './site.ts';
 
 /** A container without a restart policy, which lives until the checks after its fault have passed. */
 interface Job {
@@ -29,16 +36,16 @@ export class User {
     const name = `${server.name}-${runtime}-job`;
     this.#jobs.push({ server, runtime, name });
     for (const line of [command, runCommand(runtime, name, 'no')]) {
-      const typed = sleep(delayMs).then(() => attempt(site, server, line));
-      this.#pending.push(typed.catch((error) => site.failure.abort(error)));
+      const pendingCommand = sleep(delayMs).then(() => tryCommand(site, server, line));
+      this.#pending.push(pendingCommand.catch((error) => site.failure.abort(error)));
     }
   }
 
   /** Waits for the commands, and starts each job again that was refused, or ended with its runtime. */
   async finish(): Promise<void> {
-    await together(this.#site, this.#pending);
+    await awaitAll(this.#site, this.#pending);
     for (const job of this.#jobs) {
-      await settle(this.#site, () => this.#ensureRunning(job), retryMs);
+      await untilNoProblems(this.#site, () => this.#ensureRunning(job), retryDelayMs);
       job.server.wanted.add(job.name);
     }
   }
@@ -53,7 +60,7 @@ export class User {
 
   async #ensureRunning({ server, runtime, name }: Job): Promise<readonly string[]> {
     if (containersOn(server).some((each) => each.name === name)) return [];
-    const again = `${runtime} rm -f ${name}; ${runCommand(runtime, name, 'no')}`;
-    return await refusalOf(this.#site, server, again);
+    const restartScript = `${runtime} rm -f ${name}; ${runCommand(runtime, name, 'no')}`;
+    return await commandProblems(this.#site, server, restartScript);
   }
 }

@@ -6,7 +6,7 @@ import type { Container, Fields, Shape, Signature, Structure, Surface, Use } fro
 type Variant = string | Container | Structure;
 
 /** Each begins with the path inside the item: `(options).ttlMs is gone`. */
-type Faults = readonly string[];
+type Incompatibilities = readonly string[];
 
 /** A changed type can be reached by thousands of paths; the shortest few name it well enough. */
 const faultsPerItem = 5;
@@ -24,7 +24,7 @@ export function incompatibilities(released: Surface, current: Surface): readonly
 class Comparison {
   readonly #released: Surface;
   readonly #current: Surface;
-  readonly #seen: Record<Use, Map<Variant, Map<Variant, Faults>>> = {
+  readonly #seen: Record<Use, Map<Variant, Map<Variant, Incompatibilities>>> = {
     read: new Map(),
     write: new Map(),
   };
@@ -34,7 +34,7 @@ class Comparison {
     this.#current = current;
   }
 
-  shapes(before: Shape, after: Shape, use: Use): Faults {
+  shapes(before: Shape, after: Shape, use: Use): Incompatibilities {
     const [olds, news] = [variantsOf(before, this.#released), variantsOf(after, this.#current)];
     const [from, to] = use === 'read' ? [news, olds] : [olds, news];
     if (to.includes('unknown') || (use === 'read' && to.includes('void'))) return [];
@@ -54,18 +54,24 @@ class Comparison {
   }
 
   /** Compares a variant with its successor: the candidate with the same tags and the fewest faults. */
-  #closest(old: Container | Structure, candidates: readonly Variant[], use: Use): Faults {
+  #closest(
+    old: Container | Structure,
+    candidates: readonly Variant[],
+    use: Use,
+  ): Incompatibilities {
     const tags = tagsOf(old);
     const tagged = candidates.filter((one) => tags.every((tag) => tagsOf(one).includes(tag)));
-    const tries = (tagged.length > 0 ? tagged : candidates).map((now) => this.#once(old, now, use));
-    const best = tries.reduce((a, b) => (b.length < a.length ? b : a));
+    const attempts = (tagged.length > 0 ? tagged : candidates).map((now) =>
+      this.#once(old, now, use),
+    );
+    const best = attempts.reduce((a, b) => (b.length < a.length ? b : a));
     const isLost = best.length > 0 && tagged.length === 0 && candidates.length > 1;
     return isLost ? [` no longer has { ${tags.join(', ')} }`] : best;
   }
 
   /** A pair that is met again while it is being compared counts as compatible: types may be recursive. */
-  #once(old: Container | Structure, now: Variant, use: Use): Faults {
-    const results = this.#seen[use].get(old) ?? new Map<Variant, Faults>();
+  #once(old: Container | Structure, now: Variant, use: Use): Incompatibilities {
+    const results = this.#seen[use].get(old) ?? new Map<Variant, Incompatibilities>();
     this.#seen[use].set(old, results);
     const known = results.get(now);
     if (known !== undefined) return known;
@@ -78,12 +84,12 @@ class Comparison {
     return faults;
   }
 
-  #containers(old: Container, now: Container, use: Use): Faults {
+  #containers(old: Container, now: Container, use: Use): Incompatibilities {
     if (use === 'write' && now.of.length > old.of.length) return [' needs more elements now'];
     return old.of.flatMap((shape, at) => this.#part('[]', shape, now.of[at], use));
   }
 
-  #structures(old: Structure, now: Structure, use: Use): Faults {
+  #structures(old: Structure, now: Structure, use: Use): Incompatibilities {
     return [
       ...this.#fields(old.fields ?? {}, now.fields ?? {}, use, now.isNominal),
       ...(old.index === undefined ? [] : this.#part('[key]', old.index, now.index, use)),
@@ -92,12 +98,12 @@ class Comparison {
     ];
   }
 
-  #fields(old: Fields, now: Fields, use: Use, isNominal = false): Faults {
+  #fields(old: Fields, now: Fields, use: Use, isNominal = false): Incompatibilities {
     const find = (fields: Fields, name: string): Shape | undefined =>
       [name, `${name}?`].filter((key) => Object.hasOwn(fields, key)).map((key) => fields[key])[0];
     const path = (name: string): string => (/^-|\s/.test(name) ? ` ${name}` : `.${name}`);
     const changed = Object.entries(old).flatMap(([key, shape]) =>
-      this.#part(path(bare(key)), shape, find(now, bare(key)), use),
+      this.#part(path(withoutOptionalMark(key)), shape, find(now, withoutOptionalMark(key)), use),
     );
     if (isNominal && use === 'write') return changed;
     const [provided, needed] = use === 'read' ? [now, old] : [old, now];
@@ -108,18 +114,18 @@ class Comparison {
     return [...changed, ...missing];
   }
 
-  #overloads(olds: readonly Signature[], news: readonly Signature[], use: Use): Faults {
+  #overloads(olds: readonly Signature[], news: readonly Signature[], use: Use): Incompatibilities {
     return olds.flatMap((old) => {
-      const tries = news.map((now) => this.#signatures(old, now, use));
-      return tries.sort((a, b) => a.length - b.length)[0] ?? [' can no longer be called'];
+      const attempts = news.map((now) => this.#signatures(old, now, use));
+      return attempts.sort((a, b) => a.length - b.length)[0] ?? [' can no longer be called'];
     });
   }
 
   /** A program writes the arguments of a function that it reads, and reads those of a callback that it writes. */
-  #signatures(old: Signature, now: Signature, use: Use): Faults {
+  #signatures(old: Signature, now: Signature, use: Use): Incompatibilities {
     const opposite = use === 'read' ? 'write' : 'read';
     const changed = old.parameters.flatMap(([name, shape], at) =>
-      this.#part(`(${bare(name)})`, shape, now.parameters[at]?.[1], opposite),
+      this.#part(`(${withoutOptionalMark(name)})`, shape, now.parameters[at]?.[1], opposite),
     );
     const required = now.parameters
       .filter(([name], at) => !isOptional(name) && isOptional(old.parameters[at]?.[0] ?? '?'))
@@ -129,7 +135,7 @@ class Comparison {
     return [...changed, ...(use === 'read' ? required : []), ...returned];
   }
 
-  #part(path: string, old: Shape, now: Shape | undefined, use: Use): Faults {
+  #part(path: string, old: Shape, now: Shape | undefined, use: Use): Incompatibilities {
     const faults = now === undefined ? [' is gone'] : this.shapes(old, now, use);
     return faults.map((fault) => path + fault);
   }
@@ -172,6 +178,6 @@ function isOptional(name: string): boolean {
   return name.endsWith('?');
 }
 
-function bare(name: string): string {
+function withoutOptionalMark(name: string): string {
   return name.replace(/\?$/, '');
 }

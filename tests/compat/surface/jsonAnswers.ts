@@ -14,19 +14,19 @@ export async function jsonAnswers(
   reader: TypeReader,
 ): Promise<readonly NamedItem[]> {
   const checker = program.getTypeChecker();
-  const printedBy = tracer(checker);
+  const typesPrintedBy = createOutputTracer(checker);
   const items: NamedItem[] = [];
   for (const source of program.getSourceFiles()) {
     const module = source.fileName.includes(cli) ? checker.getSymbolAtLocation(source) : undefined;
     if (module === undefined) continue;
     const hasCommands = source.fileName.includes(`${cli}commands/`);
     const values = hasCommands ? await import(pathToFileURL(source.fileName).href) : {};
-    const defined = checker
+    const definitions = checker
       .getExportsOfModule(module)
       .flatMap((symbol) => definitionsIn(checker, symbol, values[symbol.name]));
-    for (const [command, declaration] of defined) {
+    for (const [command, declaration] of definitions) {
       if (command === undefined || declaration === undefined) continue;
-      const shapes = printedBy(declaration).map((type) => reader.shapeOf(type));
+      const shapes = typesPrintedBy(declaration).map((type) => reader.shapeOf(type));
       if (shapes.length > 0)
         items.push([`--json of ${command}`, { use: 'read', shape: unionOf(shapes) }]);
     }
@@ -56,10 +56,10 @@ function commandName(value: unknown): string | undefined {
 }
 
 /** Follows references to functions and constants of the command line, and fills in their type arguments. */
-function tracer(checker: ts.TypeChecker): (declaration: ts.Node) => readonly ts.Type[] {
+function createOutputTracer(checker: ts.TypeChecker): (declaration: ts.Node) => readonly ts.Type[] {
   const traced = new Map<ts.Node, ts.Type[]>();
 
-  function printedBy(declaration: ts.Node): readonly ts.Type[] {
+  function typesPrintedBy(declaration: ts.Node): readonly ts.Type[] {
     const known = traced.get(declaration);
     if (known !== undefined) return known;
     const types: ts.Type[] = [];
@@ -67,36 +67,38 @@ function tracer(checker: ts.TypeChecker): (declaration: ts.Node) => readonly ts.
     const visit = (node: ts.Node): void => {
       const value = printedValue(node);
       if (value !== undefined) types.push(checker.getTypeAtLocation(value));
-      if (ts.isIdentifier(node)) types.push(...printedThrough(node, declaration));
+      if (ts.isIdentifier(node)) types.push(...typesPrintedVia(node, declaration));
       node.forEachChild(visit);
     };
     visit(declaration);
     return types;
   }
 
-  function printedThrough(name: ts.Identifier, from: ts.Node): readonly ts.Type[] {
+  function typesPrintedVia(name: ts.Identifier, from: ts.Node): readonly ts.Type[] {
     const symbol = checker.getSymbolAtLocation(name);
     const isAlias = symbol !== undefined && symbol.flags & ts.SymbolFlags.Alias;
     const target = (isAlias ? checker.getAliasedSymbol(symbol) : symbol)?.valueDeclaration;
     if (target === undefined || target === from || !isTopLevelInCli(target)) return [];
-    const types = printedBy(target);
+    const types = typesPrintedBy(target);
     const call = name.parent;
     if (types.length === 0 || !ts.isCallExpression(call) || call.expression !== name) return types;
     const signature = checker.getResolvedSignature(call);
-    const filled = (signature && checker.getTypeArgumentsForResolvedSignature(signature)) ?? [];
-    const open = checker.getTypeAtLocation(name).getCallSignatures()[0]?.typeParameters ?? [];
-    return types.map((type) => filled[open.indexOf(type)] ?? type);
+    const typeArguments =
+      (signature && checker.getTypeArgumentsForResolvedSignature(signature)) ?? [];
+    const typeParameters =
+      checker.getTypeAtLocation(name).getCallSignatures()[0]?.typeParameters ?? [];
+    return types.map((type) => typeArguments[typeParameters.indexOf(type)] ?? type);
   }
 
-  return printedBy;
+  return typesPrintedBy;
 }
 
 /** `value`, where the node is `JSON.stringify(value)` or `printableJson(value)` inside a call of `out`. */
 function printedValue(node: ts.Node): ts.Expression | undefined {
-  const calls = (one: ts.Node, callee: RegExp): one is ts.CallExpression =>
+  const isCallTo = (one: ts.Node, callee: RegExp): one is ts.CallExpression =>
     ts.isCallExpression(one) && callee.test(one.expression.getText());
-  if (!calls(node, /^(JSON\.stringify|printableJson)$/)) return undefined;
-  return ts.findAncestor(node, (one) => calls(one, /\bout$/)) && node.arguments[0];
+  if (!isCallTo(node, /^(JSON\.stringify|printableJson)$/)) return undefined;
+  return ts.findAncestor(node, (one) => isCallTo(one, /\bout$/)) && node.arguments[0];
 }
 
 function isTopLevelInCli(node: ts.Node): boolean {

@@ -29,11 +29,11 @@ export async function programItems(): Promise<readonly NamedItem[]> {
   ];
 }
 
-function read(name: string, shape: Shape = 'unknown'): NamedItem {
+function readItem(name: string, shape: Shape = 'unknown'): NamedItem {
   return [name, { use: 'read', shape }];
 }
 
-function written(name: string, shape: Shape = 'unknown'): NamedItem {
+function writtenItem(name: string, shape: Shape = 'unknown'): NamedItem {
   return [name, { use: 'write', shape }];
 }
 
@@ -55,13 +55,13 @@ export function commandItems(command: Command): readonly NamedItem[] {
   ]);
   const fields = Object.fromEntries([...positionals, ...flags]);
   return [
-    written(`command ${fullCommandName(command)}`, { fields }),
+    writtenItem(`command ${fullCommandName(command)}`, { fields }),
     ...command.commands.flatMap(commandItems),
   ];
 }
 
 /** The strings of a list that its module keeps private. */
-function listIn(path: string, name: string): readonly string[] {
+function readSourceList(path: string, name: string): readonly string[] {
   const source = readFileSync(join(root, path), 'utf8');
   const list = new RegExp(`const ${name}\\b[^=]*=[^[]*\\[([^\\]]*)\\]`).exec(source)?.[1];
   if (list === undefined) throw new Error(`${path} has no list "${name}": update programs.ts`);
@@ -70,25 +70,29 @@ function listIn(path: string, name: string): readonly string[] {
 
 function exitCodeItems(): readonly NamedItem[] {
   return [
-    ...Object.entries(exitCodes).map(([name, { code }]) => read(`exit code ${name}`, `${code}`)),
-    ...listIn('packages/node-agent/src/cli/exitCodes.ts', 'usageRefusals').map((code) =>
-      read(`exit code of error ${code}`, `${exitCodeOf({ code, message: '' })}`),
+    ...Object.entries(exitCodes).map(([name, { code }]) =>
+      readItem(`exit code ${name}`, `${code}`),
     ),
-    ...Object.entries(errorCode).map(([name, code]) => read(`CNI error code ${name}`, `${code}`)),
+    ...readSourceList('packages/node-agent/src/cli/exitCodes.ts', 'usageRefusals').map((code) =>
+      readItem(`exit code of error ${code}`, `${exitCodeOf({ code, message: '' })}`),
+    ),
+    ...Object.entries(errorCode).map(([name, code]) =>
+      readItem(`CNI error code ${name}`, `${code}`),
+    ),
   ];
 }
 
 function configItems(): readonly NamedItem[] {
   const schema = fileSchema.toJSONSchema({ io: 'input', unrepresentable: 'any' }) as JsonSchema;
   return [
-    written('configuration file', shapeOfSchema(schema, 'write')),
-    ...allOptions.map(({ key }) => written(`environment variable ${envVariableName(key)}`)),
+    writtenItem('configuration file', shapeOfSchema(schema, 'write')),
+    ...allOptions.map(({ key }) => writtenItem(`environment variable ${envVariableName(key)}`)),
   ];
 }
 
 function ipamKeyItems(): readonly NamedItem[] {
-  const keys = listIn('packages/cni/src/contract/ipamKeys.ts', 'ours');
-  return keys.map((key) => written(`ipam key ${key}`));
+  const keys = readSourceList('packages/cni/src/contract/ipamKeys.ts', 'ours');
+  return keys.map((key) => writtenItem(`ipam key ${key}`));
 }
 
 interface Body {
@@ -122,9 +126,9 @@ function operationItems(): readonly NamedItem[] {
       };
       const request = requestBody === undefined ? query : schemaOf(requestBody);
       return [
-        written(`request of ${route}`, shapeOfSchema(request, 'write')),
+        writtenItem(`request of ${route}`, shapeOfSchema(request, 'write')),
         ...Object.entries(responses).map(([status, body]) =>
-          read(`response ${status} of ${route}`, shapeOfSchema(schemaOf(body), 'read')),
+          readItem(`response ${status} of ${route}`, shapeOfSchema(schemaOf(body), 'read')),
         ),
       ];
     }),
@@ -133,13 +137,13 @@ function operationItems(): readonly NamedItem[] {
 
 /** The routes that the local API serves, streams included, and those of the health listener. */
 async function routeItems(): Promise<readonly NamedItem[]> {
-  const items = [...createApi(testAgent).routes.keys()].map((route) => read(`route ${route}`));
+  const items = [...createApi(testAgent).routes.keys()].map((route) => readItem(`route ${route}`));
   const metrics = { contentType: 'text/plain', text: async () => '' };
   const health = must(await startHealth('127.0.0.1:0', testAgent, metrics));
   for (const path of ['/healthz', '/readyz', '/metrics']) {
     const response = await fetch(`http://127.0.0.1:${health.port}${path}`);
     await response.text();
-    if (response.status !== 404) items.push(read(`route GET ${path}`));
+    if (response.status !== 404) items.push(readItem(`route GET ${path}`));
   }
   await health.close();
   return items;
@@ -166,6 +170,8 @@ async function metricItems(): Promise<readonly NamedItem[]> {
   metrics.stop();
   return Array.from(text.matchAll(/^# TYPE (\S+) (\S+)\n(.*)/gm), ([, name, type, sample = '']) => {
     const labels = Array.from(sample.matchAll(/(\w+)="/g), ([, key]) => [`label ${key}`, 'string']);
-    return read(`metric ${name}`, { fields: { type: `"${type}"`, ...Object.fromEntries(labels) } });
+    return readItem(`metric ${name}`, {
+      fields: { type: `"${type}"`, ...Object.fromEntries(labels) },
+    });
   });
 }

@@ -59,8 +59,9 @@ export class TypeReader {
 
   #nameOf(type: ts.Type): string | undefined {
     const symbol = type.aliasSymbol ?? type.getSymbol();
-    const named = SymbolFlags.TypeAlias | SymbolFlags.Interface | SymbolFlags.Class;
-    if (symbol === undefined || !(symbol.flags & named) || isForeign(symbol)) return undefined;
+    const namedTypeFlags = SymbolFlags.TypeAlias | SymbolFlags.Interface | SymbolFlags.Class;
+    if (symbol === undefined || !(symbol.flags & namedTypeFlags) || isExternal(symbol))
+      return undefined;
     const text = this.#checker.typeToString(type).slice(0, 60);
     let name = text;
     for (let count = 2; this.types.has(name); count++) name = `${text} ${count}`;
@@ -85,7 +86,7 @@ export class TypeReader {
     }
     if (!(type.flags & TypeFlags.Object)) return checker.typeToString(type);
     const symbol = type.getSymbol();
-    const isLibrary = symbol !== undefined && isForeign(symbol) && symbol.name !== '__type';
+    const isLibrary = symbol !== undefined && isExternal(symbol) && symbol.name !== '__type';
     if (!isLibrary && !checker.isTupleType(type)) return this.#structure(type);
     const reference = type as ts.TypeReference;
     const count = reference.target?.typeParameters?.length ?? 0;
@@ -133,7 +134,7 @@ export class TypeReader {
 }
 
 /** Declared by the standard library or a dependency. */
-function isForeign({ declarations = [] }: ts.Symbol): boolean {
+function isExternal({ declarations = [] }: ts.Symbol): boolean {
   const isOutside = (node: ts.Node): boolean =>
     node.getSourceFile().fileName.includes('/node_modules/');
   return declarations.length > 0 && declarations.every(isOutside);
@@ -145,5 +146,5 @@ function isPrivate({ name, valueDeclaration: node }: ts.Symbol): boolean {
 }
 
 function isPublic(field: ts.Symbol): boolean {
-  return !isPrivate(field) && !/^(__@|prototype$)/.test(field.name) && !isForeign(field);
+  return !isPrivate(field) && !/^(__@|prototype$)/.test(field.name) && !isExternal(field);
 }

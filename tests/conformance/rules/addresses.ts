@@ -2,11 +2,11 @@
 
 import { describeAnswer } from '../bench.ts';
 import { expect } from '../broken.ts';
-import { brief } from '../json.ts';
+import { abbreviate } from '../json.ts';
 import type { RuleGroup } from '../rule.ts';
-import { emptyAgain, fillUp } from './fillUp.ts';
+import { exhaustRange, releaseRange } from './fillUp.ts';
 
-const CLAIM = "the plugin's documentation";
+const SOURCE = "the plugin's documentation";
 
 export const addresses: RuleGroup = {
   title: 'Addresses',
@@ -15,25 +15,25 @@ export const addresses: RuleGroup = {
       id: 'addresses-1',
       level: 'claim',
       says: 'sequential ADDs never allocate an address twice',
-      source: CLAIM,
+      source: SOURCE,
       needs: ['reserves'],
-      async check(bench) {
+      async check(harness) {
         const allocated: string[] = [];
         for (let at = 0; at < 24; at++)
-          allocated.push(...(await bench.add({ id: `c${at}` })).addresses);
-        const again = allocated.find((address, at) => allocated.indexOf(address) !== at);
-        expect(again === undefined, `${again} is given twice`);
+          allocated.push(...(await harness.add({ id: `c${at}` })).addresses);
+        const duplicate = allocated.find((address, at) => allocated.indexOf(address) !== at);
+        expect(duplicate === undefined, `${duplicate} is given twice`);
       },
     },
     {
       id: 'addresses-2',
       level: 'claim',
       says: 'all addresses of a range can be allocated, and no more: then ADD fails with code 11 or one of its own',
-      source: CLAIM,
+      source: SOURCE,
       needs: ['reserves', 'few'],
-      async check(bench) {
-        await fillUp(bench);
-        const answer = await bench.call('ADD', { ipam: bench.claims.few?.ipam, id: 'next' });
+      async check(harness) {
+        await exhaustRange(harness);
+        const answer = await harness.call('ADD', { ipam: harness.claims.few?.ipam, id: 'next' });
         expect(answer.status !== 0, `ADD succeeds: ${describeAnswer(answer)}`);
         const code = Number(answer.json?.['code']);
         expect(code === 11 || code >= 100, describeAnswer(answer));
@@ -43,14 +43,14 @@ export const addresses: RuleGroup = {
       id: 'addresses-3',
       level: 'claim',
       says: 'the gateway is never allocated',
-      source: CLAIM,
+      source: SOURCE,
       needs: ['reserves', 'few'],
-      async check(bench) {
-        const { ips } = await bench.add({ ipam: bench.claims.few?.ipam });
+      async check(harness) {
+        const { ips } = await harness.add({ ipam: harness.claims.few?.ipam });
         const gateway = String(ips[0]?.gateway);
-        await bench.succeed('DEL', { ipam: bench.claims.few?.ipam });
-        const allocated = await fillUp(bench);
-        expect(!allocated.includes(gateway), `${brief(gateway)} is given`);
+        await harness.succeed('DEL', { ipam: harness.claims.few?.ipam });
+        const allocated = await exhaustRange(harness);
+        expect(!allocated.includes(gateway), `${abbreviate(gateway)} is given`);
       },
     },
     {
@@ -59,10 +59,10 @@ export const addresses: RuleGroup = {
       says: 'released addresses are reused: a range can be exhausted three times',
       source: '1.1.0, section 2, DEL',
       needs: ['reserves', 'few'],
-      async check(bench) {
+      async check(harness) {
         for (let round = 0; round < 3; round++) {
-          await fillUp(bench);
-          await emptyAgain(bench);
+          await exhaustRange(harness);
+          await releaseRange(harness);
         }
       },
     },
@@ -72,20 +72,20 @@ export const addresses: RuleGroup = {
       says: 'failed ADDs leak no address',
       source: '1.1.0, section 2, Errors',
       needs: ['reserves', 'few'],
-      async check(bench) {
-        const ipam = bench.claims.few?.ipam;
-        const bad = [
+      async check(harness) {
+        const ipam = harness.claims.few?.ipam;
+        const invalidCalls = [
           { id: 'a/b' },
           { version: '99.0.0' },
           { config: { name: '..' } },
           { env: { CNI_NETNS: undefined } },
           { env: { CNI_ARGS: 'IP=192.0.2.300' } },
         ];
-        for (const options of bad) {
-          const { status } = await bench.call('ADD', { id: 'failed', ipam, ...options });
-          if (status === 0) await bench.succeed('DEL', { ipam, id: 'failed' });
+        for (const options of invalidCalls) {
+          const { status } = await harness.call('ADD', { id: 'failed', ipam, ...options });
+          if (status === 0) await harness.succeed('DEL', { ipam, id: 'failed' });
         }
-        await fillUp(bench);
+        await exhaustRange(harness);
       },
     },
   ],

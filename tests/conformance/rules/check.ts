@@ -1,23 +1,23 @@
 // CHECK compares the result that a runtime received with the current allocation.
 
-import type { AddResult, Bench } from '../bench.ts';
+import type { AddResult, Harness } from '../bench.ts';
 import { describeAnswer } from '../bench.ts';
-import { each, expect } from '../broken.ts';
+import { checkEach, expect } from '../broken.ts';
 import type { JsonObject } from '../json.ts';
 import type { RuleGroup } from '../rule.ts';
-import { versionsOf } from './everyVersion.ts';
+import { versionsInRange } from './everyVersion.ts';
 
 /** CHECK of this attachment with this result in `prevResult`. */
-async function mustFail(bench: Bench, prevResult: JsonObject | null, id = 'c1'): Promise<void> {
-  const answer = await bench.call('CHECK', { id, config: { prevResult } });
+async function mustFail(harness: Harness, prevResult: JsonObject | null, id = 'c1'): Promise<void> {
+  const answer = await harness.call('CHECK', { id, config: { prevResult } });
   expect(answer.status !== 0, `CHECK succeeds: ${describeAnswer(answer)}`);
 }
 
 /** The result as a main plugin makes it of ours, with interfaces, an address and a route of others. */
-function asMainPlugin({ result, ips }: AddResult): JsonObject {
+function asMainPluginResult({ result, ips }: AddResult): JsonObject {
   const interfaces = [{ name: 'cni0' }, { name: 'eth0', sandbox: '/run/netns/conformance' }];
-  const theirs = { address: '203.0.113.77/24', interface: 1 };
-  const all = [theirs, ...ips.map((ip) => ({ ...ip, interface: 1 }))];
+  const foreignIp = { address: '203.0.113.77/24', interface: 1 };
+  const all = [foreignIp, ...ips.map((ip) => ({ ...ip, interface: 1 }))];
   return { ...result, interfaces, ips: all, routes: [{ dst: '198.51.100.0/24' }] };
 }
 
@@ -30,14 +30,14 @@ export const check: RuleGroup = {
       says: 'CHECK succeeds right after ADD with its result, at each version that has it',
       source: '1.1.0, section 2, CHECK',
       needs: ['CHECK'],
-      check: (bench) =>
-        each(
-          versionsOf(bench, '0.4.0'),
+      check: (harness) =>
+        checkEach(
+          versionsInRange(harness, '0.4.0'),
           (version) => version,
           async (version) => {
-            const { result } = await bench.add({ version });
-            await bench.succeed('CHECK', { version, config: { prevResult: result } });
-            await bench.succeed('DEL', { version });
+            const { result } = await harness.add({ version });
+            await harness.succeed('CHECK', { version, config: { prevResult: result } });
+            await harness.succeed('DEL', { version });
           },
         ),
     },
@@ -47,9 +47,9 @@ export const check: RuleGroup = {
       says: 'a CHECK that succeeds prints nothing',
       source: '0.4.0, Parameters, CHECK',
       needs: ['CHECK'],
-      async check(bench) {
-        const { result } = await bench.add();
-        const answer = await bench.succeed('CHECK', { config: { prevResult: result } });
+      async check(harness) {
+        const { result } = await harness.add();
+        const answer = await harness.succeed('CHECK', { config: { prevResult: result } });
         expect(answer.stdout === '', describeAnswer(answer));
       },
     },
@@ -59,9 +59,9 @@ export const check: RuleGroup = {
       says: 'interfaces, addresses and routes of other plugins in `prevResult` are no error',
       source: '1.1.0, section 2, CHECK',
       needs: ['CHECK'],
-      async check(bench) {
-        const added = await bench.add();
-        await bench.succeed('CHECK', { config: { prevResult: asMainPlugin(added) } });
+      async check(harness) {
+        const added = await harness.add();
+        await harness.succeed('CHECK', { config: { prevResult: asMainPluginResult(added) } });
       },
     },
     {
@@ -70,13 +70,13 @@ export const check: RuleGroup = {
       says: 'CHECK consults `prevResult`: one without the allocated address is an error',
       source: '1.1.0, section 2, CHECK',
       needs: ['CHECK'],
-      async check(bench) {
-        const { result, ips } = await bench.add();
+      async check(harness) {
+        const { result, ips } = await harness.add();
         const others = ips.map((ip) => ({
           ...ip,
           address: ip.address.includes(':') ? '2001:db8:77::7/64' : '203.0.113.77/24',
         }));
-        await mustFail(bench, { ...result, ips: others });
+        await mustFail(harness, { ...result, ips: others });
       },
     },
     {
@@ -85,9 +85,9 @@ export const check: RuleGroup = {
       says: 'CHECK without `prevResult` is an error',
       source: '1.1.0, section 2, CHECK',
       needs: ['CHECK'],
-      async check(bench) {
-        await bench.add();
-        await mustFail(bench, null);
+      async check(harness) {
+        await harness.add();
+        await mustFail(harness, null);
       },
     },
     {
@@ -96,10 +96,10 @@ export const check: RuleGroup = {
       says: 'CHECK fails when `prevResult` has the address of another attachment',
       source: '1.1.0, section 2, CHECK',
       needs: ['CHECK', 'reserves'],
-      async check(bench) {
-        await bench.add();
-        const other = await bench.add({ id: 'c2' });
-        await mustFail(bench, other.result);
+      async check(harness) {
+        await harness.add();
+        const other = await harness.add({ id: 'c2' });
+        await mustFail(harness, other.result);
       },
     },
     {
@@ -108,9 +108,9 @@ export const check: RuleGroup = {
       says: 'CHECK of an attachment that was never added is an error',
       source: '1.1.0, section 2, CHECK (IP reservations)',
       needs: ['CHECK', 'reserves'],
-      async check(bench) {
-        const { result } = await bench.add();
-        await mustFail(bench, result, 'never-added');
+      async check(harness) {
+        const { result } = await harness.add();
+        await mustFail(harness, result, 'never-added');
       },
     },
     {
@@ -119,10 +119,10 @@ export const check: RuleGroup = {
       says: 'CHECK after DEL is an error',
       source: '1.1.0, section 2, CHECK (IP reservations)',
       needs: ['CHECK', 'reserves'],
-      async check(bench) {
-        const { result } = await bench.add();
-        await bench.succeed('DEL');
-        await mustFail(bench, result);
+      async check(harness) {
+        const { result } = await harness.add();
+        await harness.succeed('DEL');
+        await mustFail(harness, result);
       },
     },
   ],

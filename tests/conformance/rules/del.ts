@@ -2,12 +2,12 @@
 
 import { rmSync } from 'node:fs';
 import { describeAnswer } from '../bench.ts';
-import { each, expect } from '../broken.ts';
+import { checkEach, expect } from '../broken.ts';
 import type { JsonObject } from '../json.ts';
 import type { RuleGroup } from '../rule.ts';
-import { fillUp } from './fillUp.ts';
+import { exhaustRange } from './fillUp.ts';
 
-const PREVIOUS: readonly (readonly [string, JsonObject])[] = [
+const PREV_RESULT_CASES: readonly (readonly [string, JsonObject])[] = [
   ['absent', {}],
   ['empty', { prevResult: {} }],
 ];
@@ -20,13 +20,13 @@ export const del: RuleGroup = {
       level: 'must',
       says: 'DEL succeeds after ADD with its result, at each version',
       source: '1.1.0, section 2, DEL',
-      check: (bench) =>
-        each(
-          bench.versions,
+      check: (harness) =>
+        checkEach(
+          harness.versions,
           (version) => version,
           async (version) => {
-            const { result } = await bench.add({ version });
-            await bench.succeed('DEL', { version, config: { prevResult: result } });
+            const { result } = await harness.add({ version });
+            await harness.succeed('DEL', { version, config: { prevResult: result } });
           },
         ),
     },
@@ -35,9 +35,9 @@ export const del: RuleGroup = {
       level: 'must',
       says: 'DEL succeeds a second and a third time',
       source: '1.1.0, section 2, DEL',
-      async check(bench) {
-        await bench.add();
-        for (let round = 0; round < 3; round++) await bench.succeed('DEL');
+      async check(harness) {
+        await harness.add();
+        for (let round = 0; round < 3; round++) await harness.succeed('DEL');
       },
     },
     {
@@ -45,8 +45,8 @@ export const del: RuleGroup = {
       level: 'must',
       says: 'DEL of an attachment that was never added succeeds',
       source: '1.1.0, section 2, DEL',
-      async check(bench) {
-        await bench.succeed('DEL', { id: 'never-added' });
+      async check(harness) {
+        await harness.succeed('DEL', { id: 'never-added' });
       },
     },
     {
@@ -54,13 +54,13 @@ export const del: RuleGroup = {
       level: 'must',
       says: 'DEL works without CNI_NETNS, and with one that is gone',
       source: '1.1.0, section 2, DEL',
-      check: (bench) =>
-        each(
+      check: (harness) =>
+        checkEach(
           [undefined, '', '/run/netns/gone'],
           (netns) => `CNI_NETNS ${JSON.stringify(netns) ?? 'absent'}`,
           async (netns) => {
-            await bench.add();
-            await bench.succeed('DEL', { env: { CNI_NETNS: netns } });
+            await harness.add();
+            await harness.succeed('DEL', { env: { CNI_NETNS: netns } });
           },
         ),
     },
@@ -69,13 +69,13 @@ export const del: RuleGroup = {
       level: 'should',
       says: 'DEL works without `prevResult` and with an empty one',
       source: '1.1.0, section 2, DEL',
-      check: (bench) =>
-        each(
-          PREVIOUS,
+      check: (harness) =>
+        checkEach(
+          PREV_RESULT_CASES,
           ([name]) => name,
           async ([, config]) => {
-            await bench.add();
-            await bench.succeed('DEL', { config });
+            await harness.add();
+            await harness.succeed('DEL', { config });
           },
         ),
     },
@@ -85,12 +85,12 @@ export const del: RuleGroup = {
       says: 'DEL after an ADD that failed succeeds',
       source: '1.1.0, section 3, Lifecycle & Ordering',
       needs: ['reserves', 'few'],
-      async check(bench) {
-        await fillUp(bench);
-        const ipam = bench.claims.few?.ipam;
-        const answer = await bench.call('ADD', { ipam, id: 'failed' });
+      async check(harness) {
+        await exhaustRange(harness);
+        const ipam = harness.claims.few?.ipam;
+        const answer = await harness.call('ADD', { ipam, id: 'failed' });
         expect(answer.status !== 0, 'ADD does not fail with no address left');
-        await bench.succeed('DEL', { ipam, id: 'failed' });
+        await harness.succeed('DEL', { ipam, id: 'failed' });
       },
     },
     {
@@ -99,11 +99,11 @@ export const del: RuleGroup = {
       says: 'DEL releases the address',
       source: '1.1.0, section 2, DEL',
       needs: ['reserves', 'few'],
-      async check(bench) {
-        await fillUp(bench);
-        const ipam = bench.claims.few?.ipam;
-        await bench.succeed('DEL', { ipam, id: 'fill-1' });
-        await bench.add({ ipam, id: 'next' });
+      async check(harness) {
+        await exhaustRange(harness);
+        const ipam = harness.claims.few?.ipam;
+        await harness.succeed('DEL', { ipam, id: 'fill-1' });
+        await harness.add({ ipam, id: 'next' });
       },
     },
     {
@@ -112,12 +112,12 @@ export const del: RuleGroup = {
       says: 'DEL releases nothing of another interface, nor of another container',
       source: '1.1.0, section 3, Attachment Parameters',
       needs: ['reserves', 'few'],
-      async check(bench) {
-        await fillUp(bench);
-        const ipam = bench.claims.few?.ipam;
-        await bench.succeed('DEL', { ipam, id: 'fill-1', ifname: 'eth1' });
-        await bench.succeed('DEL', { ipam, id: 'fill' });
-        const answer = await bench.call('ADD', { ipam, id: 'next' });
+      async check(harness) {
+        await exhaustRange(harness);
+        const ipam = harness.claims.few?.ipam;
+        await harness.succeed('DEL', { ipam, id: 'fill-1', ifname: 'eth1' });
+        await harness.succeed('DEL', { ipam, id: 'fill' });
+        const answer = await harness.call('ADD', { ipam, id: 'next' });
         expect(answer.status !== 0, 'an address became free');
       },
     },
@@ -127,13 +127,13 @@ export const del: RuleGroup = {
       says: 'DEL follows the attachment: it does not release another address that `prevResult` names',
       source: '1.1.0, section 2, DEL; section 3, Attachment Parameters',
       needs: ['reserves', 'few'],
-      async check(bench) {
-        const ipam = bench.claims.few?.ipam;
-        const other = await bench.add({ ipam, id: 'other' });
-        await fillUp(bench, 1);
+      async check(harness) {
+        const ipam = harness.claims.few?.ipam;
+        const other = await harness.add({ ipam, id: 'other' });
+        await exhaustRange(harness, 1);
         const config = { prevResult: other.result };
-        await bench.succeed('DEL', { ipam, id: 'never-added', config });
-        const answer = await bench.call('ADD', { ipam, id: 'next' });
+        await harness.succeed('DEL', { ipam, id: 'never-added', config });
+        const answer = await harness.call('ADD', { ipam, id: 'next' });
         expect(answer.status !== 0, 'the address of the other became free');
       },
     },
@@ -142,10 +142,10 @@ export const del: RuleGroup = {
       level: 'should',
       says: 'DEL succeeds when all state of the plugin is gone',
       source: '1.1.0, section 2, DEL',
-      async check(bench) {
-        await bench.add();
-        rmSync(bench.state, { recursive: true, force: true });
-        const answer = await bench.call('DEL');
+      async check(harness) {
+        await harness.add();
+        rmSync(harness.state, { recursive: true, force: true });
+        const answer = await harness.call('DEL');
         expect(answer.status === 0, describeAnswer(answer));
       },
     },
@@ -155,13 +155,13 @@ export const del: RuleGroup = {
       says: 'DEL releases the address even if the configuration names only the location of the state',
       source: "the plugin's documentation",
       needs: ['delNeeds', 'few'],
-      async check(bench) {
-        await fillUp(bench);
-        const needed = new Set(bench.claims.delNeeds);
-        const lost = Object.keys(bench.ipam).filter((key) => !needed.has(key));
-        const ipam = Object.fromEntries(lost.map((key) => [key, null]));
-        await bench.succeed('DEL', { ipam, id: 'fill-1' });
-        await bench.add({ ipam: bench.claims.few?.ipam, id: 'next' });
+      async check(harness) {
+        await exhaustRange(harness);
+        const needed = new Set(harness.claims.delNeeds);
+        const omittedKeys = Object.keys(harness.ipam).filter((key) => !needed.has(key));
+        const ipam = Object.fromEntries(omittedKeys.map((key) => [key, null]));
+        await harness.succeed('DEL', { ipam, id: 'fill-1' });
+        await harness.add({ ipam: harness.claims.few?.ipam, id: 'next' });
       },
     },
   ],

@@ -1,19 +1,19 @@
 // The variables of the protocol: missing, hostile, or more of them than needed.
 
 import { describeAnswer } from '../bench.ts';
-import { each, expect } from '../broken.ts';
+import { checkEach, expect } from '../broken.ts';
 import type { Answer } from '../callPlugin.ts';
 import type { RuleGroup } from '../rule.ts';
 
-const CODES = '1.1.0, section 5, Error; section 2, Parameters';
+const SOURCE = '1.1.0, section 5, Error; section 2, Parameters';
 
-const REQUIRED: readonly (readonly [string, readonly string[]])[] = [
+const REQUIRED_VARIABLES: readonly (readonly [string, readonly string[]])[] = [
   ['ADD', ['CNI_CONTAINERID', 'CNI_IFNAME', 'CNI_NETNS']],
   ['DEL', ['CNI_CONTAINERID', 'CNI_IFNAME']],
   ['CHECK', ['CNI_CONTAINERID', 'CNI_IFNAME', 'CNI_NETNS']],
 ];
 
-function isEnvironmentError(answer: Answer): void {
+function expectEnvironmentError(answer: Answer): void {
   expect(answer.status !== 0 && answer.json?.['code'] === 4, describeAnswer(answer));
 }
 
@@ -24,31 +24,33 @@ export const environment: RuleGroup = {
       id: 'environment-1',
       level: 'should',
       says: 'an unknown CNI_COMMAND is code 4',
-      source: CODES,
-      check: (bench) =>
-        each(
+      source: SOURCE,
+      check: (harness) =>
+        checkEach(
           ['add', 'REMOVE', 'ADD '],
           (command) => JSON.stringify(command),
           async (command) =>
-            isEnvironmentError(await bench.call('ADD', { env: { CNI_COMMAND: command } })),
+            expectEnvironmentError(await harness.call('ADD', { env: { CNI_COMMAND: command } })),
         ),
     },
     {
       id: 'environment-2',
       level: 'must',
       says: 'a missing or empty variable that a verb needs is code 4, and the message names it',
-      source: CODES,
-      async check(bench) {
-        const verbs = REQUIRED.filter(([verb]) => verb !== 'CHECK' || bench.newest >= '0.4.0');
+      source: SOURCE,
+      async check(harness) {
+        const verbs = REQUIRED_VARIABLES.filter(
+          ([verb]) => verb !== 'CHECK' || harness.newest >= '0.4.0',
+        );
         const cases = verbs.flatMap(([verb, names]) =>
           names.flatMap((name) => [undefined, ''].map((value) => ({ verb, name, value }))),
         );
-        await each(
+        await checkEach(
           cases,
           ({ verb, name, value }) => `${verb}, ${value === '' ? 'empty' : 'no'} ${name}`,
           async ({ verb, name, value }) => {
-            const answer = await bench.call(verb, { env: { [name]: value } });
-            isEnvironmentError(answer);
+            const answer = await harness.call(verb, { env: { [name]: value } });
+            expectEnvironmentError(answer);
             const text = `${answer.json?.['msg']} ${answer.json?.['details']}`;
             expect(
               text.includes(name),
@@ -63,36 +65,36 @@ export const environment: RuleGroup = {
       level: 'must',
       says: 'CNI_PATH is optional',
       source: '1.1.0, section 2, ADD, DEL, CHECK',
-      async check(bench) {
+      async check(harness) {
         const env = { CNI_PATH: undefined };
-        const { result } = await bench.add({ env });
-        if (bench.newest >= '0.4.0')
-          await bench.succeed('CHECK', { env, config: { prevResult: result } });
-        await bench.succeed('DEL', { env });
+        const { result } = await harness.add({ env });
+        if (harness.newest >= '0.4.0')
+          await harness.succeed('CHECK', { env, config: { prevResult: result } });
+        await harness.succeed('DEL', { env });
       },
     },
     {
       id: 'environment-4',
       level: 'must',
       says: 'a container id that does not start with a letter or digit, or has other characters than letters, digits, `_`, `.` and `-`, is code 4',
-      source: CODES,
-      check: (bench) =>
-        each(
+      source: SOURCE,
+      check: (harness) =>
+        checkEach(
           ['../../etc/x', 'a/b', '.', '..', '-a', '_a', ' a', 'a b', 'a\nb', 'é', 'a:b', '$(x)'],
           (id) => JSON.stringify(id),
-          async (id) => isEnvironmentError(await bench.call('ADD', { id })),
+          async (id) => expectEnvironmentError(await harness.call('ADD', { id })),
         ),
     },
     {
       id: 'environment-5',
       level: 'should',
       says: 'an interface name that Linux cannot have is code 4',
-      source: `${CODES}; 0.4.0, Parameters`,
-      check: (bench) =>
-        each(
+      source: `${SOURCE}; 0.4.0, Parameters`,
+      check: (harness) =>
+        checkEach(
           ['..', '.', 'a/b', 'a b', 'a:b', 'sixteencharacter', '\t'],
           (ifname) => JSON.stringify(ifname),
-          async (ifname) => isEnvironmentError(await bench.call('ADD', { ifname })),
+          async (ifname) => expectEnvironmentError(await harness.call('ADD', { ifname })),
         ),
     },
     {
@@ -100,11 +102,11 @@ export const environment: RuleGroup = {
       level: 'must',
       says: 'container ids of 64 and of 4,000 characters are accepted, or refused with an error',
       source: '1.1.0, section 2, Parameters, Errors',
-      async check(bench) {
+      async check(harness) {
         const id = 'a'.repeat(64);
-        await bench.add({ id });
-        await bench.succeed('DEL', { id });
-        const answer = await bench.call('ADD', { id: 'b'.repeat(4000) });
+        await harness.add({ id });
+        await harness.succeed('DEL', { id });
+        const answer = await harness.call('ADD', { id: 'b'.repeat(4000) });
         const isRefused = answer.status !== undefined && answer.json?.['code'] !== undefined;
         expect(answer.status === 0 || isRefused, describeAnswer(answer));
       },
@@ -114,16 +116,16 @@ export const environment: RuleGroup = {
       level: 'must',
       says: 'malformed CNI_ARGS is ignored or refused with an error',
       source: '1.1.0, section 2, Parameters, Errors',
-      check: (bench) =>
-        each(
+      check: (harness) =>
+        checkEach(
           ['text', '=', ';;;', 'A=', '=B', 'A=B=C', ';A=B', 'é=1', 'A=B;'.repeat(2000)],
           (args) => JSON.stringify(args.slice(0, 12)),
           async (args) => {
             const env = { CNI_ARGS: args };
-            const answer = await bench.call('ADD', { env });
+            const answer = await harness.call('ADD', { env });
             const isRefused = answer.status !== undefined && answer.json?.['code'] !== undefined;
             expect(answer.status === 0 || isRefused, describeAnswer(answer));
-            await bench.succeed('DEL');
+            await harness.succeed('DEL');
           },
         ),
     },
@@ -132,15 +134,15 @@ export const environment: RuleGroup = {
       level: 'convention',
       says: 'with IgnoreUnknown, unknown keys of CNI_ARGS are ignored, as Kubernetes sends them',
       source: 'libcni, pkg/types/args.go',
-      check: (bench) =>
-        each(
+      check: (harness) =>
+        checkEach(
           ['1', 'true'],
           (flag) => `IgnoreUnknown=${flag}`,
           async (flag) => {
             const args = [`IgnoreUnknown=${flag}`, 'K8S_POD_NAMESPACE=default', 'K8S_POD_NAME=web'];
             const env = { CNI_ARGS: args.join(';') };
-            await bench.add({ env });
-            await bench.succeed('DEL', { env });
+            await harness.add({ env });
+            await harness.succeed('DEL', { env });
           },
         ),
     },
@@ -150,8 +152,8 @@ export const environment: RuleGroup = {
       says: 'unknown keys of CNI_ARGS are ignored without IgnoreUnknown too',
       source: "the plugin's documentation",
       needs: ['ignoresUnknownArgs'],
-      async check(bench) {
-        await bench.add({ env: { CNI_ARGS: 'K8S_POD_NAME=web;FOO=BAR' } });
+      async check(harness) {
+        await harness.add({ env: { CNI_ARGS: 'K8S_POD_NAME=web;FOO=BAR' } });
       },
     },
     {
@@ -159,10 +161,10 @@ export const environment: RuleGroup = {
       level: 'must',
       says: 'other variables change nothing, and none is needed',
       source: '1.1.0, section 2, Parameters',
-      async check(bench) {
-        await bench.add({ env: { PATH: undefined, HOME: undefined } });
+      async check(harness) {
+        await harness.add({ env: { PATH: undefined, HOME: undefined } });
         const env = { HOME: '/nonexistent', PATH: '', LANG: 'x', TMPDIR: '/nonexistent' };
-        await bench.add({ id: 'c2', env });
+        await harness.add({ id: 'c2', env });
       },
     },
     {
@@ -170,12 +172,12 @@ export const environment: RuleGroup = {
       level: 'convention',
       says: 'without CNI_COMMAND a plugin prints no result, identifies itself on standard error and exits with 0',
       source: 'libcni, pkg/skel; Nomad detects plugins this way',
-      check: (bench) =>
-        each(
+      check: (harness) =>
+        checkEach(
           [undefined, ''],
           (command) => (command === undefined ? 'missing' : 'empty'),
           async (command) => {
-            const answer = await bench.call('ADD', { env: { CNI_COMMAND: command } });
+            const answer = await harness.call('ADD', { env: { CNI_COMMAND: command } });
             expect(answer.status === 0 && answer.stdout === '', describeAnswer(answer));
           },
         ),

@@ -1,43 +1,43 @@
 // What a plugin prints when it cannot do what it is asked.
 
-import type { Bench } from '../bench.ts';
+import type { Harness } from '../bench.ts';
 import { describeAnswer } from '../bench.ts';
-import { each, expect } from '../broken.ts';
+import { checkEach, expect } from '../broken.ts';
 import type { Answer } from '../callPlugin.ts';
-import { brief } from '../json.ts';
+import { abbreviate } from '../json.ts';
 import type { RuleGroup } from '../rule.ts';
 
 /** Codes that the specification has; from 100 on they are the plugin's own. */
-const KNOWN = new Set([1, 2, 3, 4, 5, 6, 7, 11, 50, 51]);
+const SPEC_CODES = new Set([1, 2, 3, 4, 5, 6, 7, 11, 50, 51]);
 
-interface Mistake {
+interface InvalidCall {
   readonly name: string;
-  make(bench: Bench): Promise<Answer>;
+  make(harness: Harness): Promise<Answer>;
 }
 
-const MISTAKES: readonly Mistake[] = [
+const INVALID_CALLS: readonly InvalidCall[] = [
   {
     name: 'a version that is not known',
-    make: (bench) => bench.call('ADD', { version: '99.0.0' }),
+    make: (harness) => harness.call('ADD', { version: '99.0.0' }),
   },
-  { name: 'input that is not JSON', make: (bench) => bench.call('ADD', { input: 'not JSON' }) },
-  { name: 'no network name', make: (bench) => bench.call('ADD', { config: { name: null } }) },
+  { name: 'input that is not JSON', make: (harness) => harness.call('ADD', { input: 'not JSON' }) },
+  { name: 'no network name', make: (harness) => harness.call('ADD', { config: { name: null } }) },
   {
     name: 'no CNI_CONTAINERID',
-    make: (bench) => bench.call('ADD', { env: { CNI_CONTAINERID: undefined } }),
+    make: (harness) => harness.call('ADD', { env: { CNI_CONTAINERID: undefined } }),
   },
-  { name: 'a CNI_COMMAND that is not known', make: (bench) => bench.call('REMOVE') },
+  { name: 'a CNI_COMMAND that is not known', make: (harness) => harness.call('REMOVE') },
   {
     name: 'an ipam that is no object',
-    make: (bench) => bench.call('ADD', { config: { ipam: 'x' } }),
+    make: (harness) => harness.call('ADD', { config: { ipam: 'x' } }),
   },
 ];
 
-function eachMistake(bench: Bench, check: (answer: Answer) => void): Promise<void> {
-  return each(
-    MISTAKES,
+function checkInvalidCalls(harness: Harness, check: (answer: Answer) => void): Promise<void> {
+  return checkEach(
+    INVALID_CALLS,
     ({ name }) => name,
-    async ({ make }) => check(await make(bench)),
+    async ({ make }) => check(await make(harness)),
   );
 }
 
@@ -49,8 +49,8 @@ export const errors: RuleGroup = {
       level: 'must',
       says: 'the exit status is not 0',
       source: '1.1.0, section 2, Errors',
-      check: (bench) =>
-        eachMistake(bench, (answer) => {
+      check: (harness) =>
+        checkInvalidCalls(harness, (answer) => {
           expect(answer.status !== 0, describeAnswer(answer));
           expect(answer.status !== undefined, describeAnswer(answer));
         }),
@@ -60,13 +60,13 @@ export const errors: RuleGroup = {
       level: 'should',
       says: 'standard output is one JSON object with a numeric `code` and a `msg`',
       source: '1.1.0, section 5, Error',
-      check: (bench) =>
-        eachMistake(bench, ({ json, stdout }) => {
-          expect(json !== undefined, `it is ${brief(stdout)}`);
-          expect(Number.isInteger(json['code']), `code is ${brief(json['code'])}`);
+      check: (harness) =>
+        checkInvalidCalls(harness, ({ json, stdout }) => {
+          expect(json !== undefined, `it is ${abbreviate(stdout)}`);
+          expect(Number.isInteger(json['code']), `code is ${abbreviate(json['code'])}`);
           expect(typeof json['msg'] === 'string' && json['msg'] !== '', 'msg is no text');
           const { details = '' } = json;
-          expect(typeof details === 'string', `details is ${brief(details)}`);
+          expect(typeof details === 'string', `details is ${abbreviate(details)}`);
         }),
     },
     {
@@ -74,10 +74,10 @@ export const errors: RuleGroup = {
       level: 'should',
       says: 'the object has `cniVersion`',
       source: '1.1.0, section 5, Error',
-      check: (bench) =>
-        eachMistake(bench, ({ json }) => {
+      check: (harness) =>
+        checkInvalidCalls(harness, ({ json }) => {
           const version = json?.['cniVersion'];
-          expect(typeof version === 'string', `it is ${brief(version)}`);
+          expect(typeof version === 'string', `it is ${abbreviate(version)}`);
         }),
     },
     {
@@ -85,14 +85,14 @@ export const errors: RuleGroup = {
       level: 'should',
       says: '`cniVersion` is that of the request, where that is one that the plugin speaks',
       source: '1.0.0, section 5, Error',
-      check: (bench) =>
-        each(
-          bench.versions,
+      check: (harness) =>
+        checkEach(
+          harness.versions,
           (version) => version,
           async (version) => {
             const env = { CNI_CONTAINERID: undefined };
-            const { json } = await bench.call('ADD', { version, env });
-            expect(json?.['cniVersion'] === version, `it is ${brief(json?.['cniVersion'])}`);
+            const { json } = await harness.call('ADD', { version, env });
+            expect(json?.['cniVersion'] === version, `it is ${abbreviate(json?.['cniVersion'])}`);
           },
         ),
     },
@@ -101,11 +101,11 @@ export const errors: RuleGroup = {
       level: 'must',
       says: 'codes below 100 are those of the specification; ADD never returns 3, 50 or 51',
       source: '1.1.0, section 5, Error; section 2, STATUS',
-      check: (bench) =>
-        eachMistake(bench, (answer) => {
+      check: (harness) =>
+        checkInvalidCalls(harness, (answer) => {
           const code = answer.json?.['code'];
           if (typeof code !== 'number') return;
-          expect(code >= 100 || KNOWN.has(code), `code ${code} is not known`);
+          expect(code >= 100 || SPEC_CODES.has(code), `code ${code} is not known`);
           expect(![3, 50, 51].includes(code), `code ${code}`);
         }),
     },
@@ -114,9 +114,9 @@ export const errors: RuleGroup = {
       level: 'must',
       says: 'a successful call writes no log to standard output',
       source: '1.1.0, section 5, Error ("stderr can be used for logs")',
-      async check(bench) {
-        const { stdout } = await bench.succeed('ADD');
-        expect(stdout.trim().startsWith('{') && stdout.trim().endsWith('}'), brief(stdout));
+      async check(harness) {
+        const { stdout } = await harness.succeed('ADD');
+        expect(stdout.trim().startsWith('{') && stdout.trim().endsWith('}'), abbreviate(stdout));
       },
     },
   ],

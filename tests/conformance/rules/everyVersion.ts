@@ -1,27 +1,31 @@
 // Checks that hold for each version alike.
 
-import type { AddResult, Bench } from '../bench.ts';
-import { each } from '../broken.ts';
+import type { AddResult, Harness } from '../bench.ts';
+import { checkEach } from '../broken.ts';
 
 /** Checks what an ADD of each tested version gives; deletes it again. */
-export function everyAdd(
-  bench: Bench,
+export function checkAddPerVersion(
+  harness: Harness,
   check: (added: AddResult, version: string) => void,
-  versions: readonly string[] = bench.versions,
+  versions: readonly string[] = harness.versions,
 ): Promise<void> {
-  return each(
+  return checkEach(
     versions,
     (version) => version,
     async (version) => {
       const options = { version, id: `v${version.replaceAll('.', '-')}` };
-      const added = await bench.add(options);
-      await bench.succeed('DEL', options);
+      const added = await harness.add(options);
+      await harness.succeed('DEL', options);
       check(added, version);
     },
   );
 }
 
 /** Tested versions from `since` to `before`, which is not among them. */
-export function versionsOf(bench: Bench, since: string, before = '99.0.0'): readonly string[] {
-  return bench.versions.filter((version) => version >= since && version < before);
+export function versionsInRange(
+  harness: Harness,
+  since: string,
+  before = '99.0.0',
+): readonly string[] {
+  return harness.versions.filter((version) => version >= since && version < before);
 }

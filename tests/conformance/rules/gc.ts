@@ -1,24 +1,24 @@
 // GC releases what is not in the runtime's list of valid attachments, in this network, and nothing else.
 
-import type { Bench } from '../bench.ts';
+import type { Harness } from '../bench.ts';
 import { describeAnswer } from '../bench.ts';
-import { each, expect } from '../broken.ts';
+import { checkEach, expect } from '../broken.ts';
 import type { JsonObject } from '../json.ts';
 import type { RuleGroup } from '../rule.ts';
-import { fillUp } from './fillUp.ts';
+import { exhaustRange } from './fillUp.ts';
 
 const SOURCE = '1.1.0, section 2, GC';
 
-type Listed = readonly { readonly containerID: string; readonly ifname: string }[];
+type AttachmentList = readonly { readonly containerID: string; readonly ifname: string }[];
 
 /** The key that says which attachments are valid. */
-function valid(attachments: Listed | null): JsonObject {
+function validAttachments(attachments: AttachmentList | null): JsonObject {
   return { 'cni.dev/valid-attachments': attachments };
 }
 
-/** Attachments of `fillUp` from the given one on. */
-function listed(bench: Bench, from: number): Listed {
-  const count = bench.claims.few?.addresses ?? 0;
+/** Attachments of `exhaustRange` from the given one on. */
+function attachmentsFrom(harness: Harness, from: number): AttachmentList {
+  const count = harness.claims.few?.addresses ?? 0;
   const numbers = Array.from({ length: count }, (_, at) => at + 1);
   return numbers
     .filter((at) => at >= from)
@@ -26,12 +26,12 @@ function listed(bench: Bench, from: number): Listed {
 }
 
 /** Uses all addresses up, makes them old, and runs GC with this laid over the configuration. */
-async function collect(bench: Bench, config: object, succeeds = true): Promise<void> {
-  await fillUp(bench);
-  bench.age();
-  const ipam = bench.claims.few?.ipam;
+async function fillAndCollect(harness: Harness, config: object, succeeds = true): Promise<void> {
+  await exhaustRange(harness);
+  harness.age();
+  const ipam = harness.claims.few?.ipam;
   const text = JSON.stringify(config);
-  const answer = await bench.call('GC', { ipam, config: JSON.parse(text) });
+  const answer = await harness.call('GC', { ipam, config: JSON.parse(text) });
   expect(
     (answer.status === 0) === succeeds,
     `GC ${succeeds ? 'fails' : 'succeeds'}: ${describeAnswer(answer)}`,
@@ -39,11 +39,11 @@ async function collect(bench: Bench, config: object, succeeds = true): Promise<v
 }
 
 /** Expects exactly `count` addresses to be free. */
-async function expectFree(bench: Bench, count: number): Promise<void> {
-  const ipam = bench.claims.few?.ipam;
+async function expectFree(harness: Harness, count: number): Promise<void> {
+  const ipam = harness.claims.few?.ipam;
   let free = 0;
   while (free <= count) {
-    const { status } = await bench.call('ADD', { ipam, id: `probe-${free}` });
+    const { status } = await harness.call('ADD', { ipam, id: `probe-${free}` });
     if (status !== 0) break;
     free += 1;
   }
@@ -59,9 +59,9 @@ export const gc: RuleGroup = {
       says: 'GC releases attachments that are not in the list, and keeps those that are',
       source: SOURCE,
       needs: ['GC', 'reserves', 'few'],
-      async check(bench) {
-        await collect(bench, valid(listed(bench, 3)));
-        await expectFree(bench, 2);
+      async check(harness) {
+        await fillAndCollect(harness, validAttachments(attachmentsFrom(harness, 3)));
+        await expectFree(harness, 2);
       },
     },
     {
@@ -70,9 +70,9 @@ export const gc: RuleGroup = {
       says: 'an empty list means that no attachment is valid',
       source: SOURCE,
       needs: ['GC', 'reserves', 'few'],
-      async check(bench) {
-        await collect(bench, valid([]));
-        await expectFree(bench, bench.claims.few?.addresses ?? 0);
+      async check(harness) {
+        await fillAndCollect(harness, validAttachments([]));
+        await expectFree(harness, harness.claims.few?.addresses ?? 0);
       },
     },
     {
@@ -81,15 +81,20 @@ export const gc: RuleGroup = {
       says: 'null is an empty list, as the reference library writes it',
       source: 'libcni, GCNetworkList: a nil slice in JSON',
       needs: ['GC', 'reserves', 'few'],
-      async check(bench) {
+      async check(harness) {
         // A null in `config` would take the key out: the text is made by hand.
-        await fillUp(bench);
-        bench.age();
-        const ipam = { ...bench.ipam, ...bench.claims.few?.ipam };
+        await exhaustRange(harness);
+        harness.age();
+        const ipam = { ...harness.ipam, ...harness.claims.few?.ipam };
         const name = 'conformance';
-        const input = JSON.stringify({ cniVersion: '1.1.0', name, ipam, ...valid(null) });
-        await bench.succeed('GC', { input });
-        await expectFree(bench, bench.claims.few?.addresses ?? 0);
+        const input = JSON.stringify({
+          cniVersion: '1.1.0',
+          name,
+          ipam,
+          ...validAttachments(null),
+        });
+        await harness.succeed('GC', { input });
+        await expectFree(harness, harness.claims.few?.addresses ?? 0);
       },
     },
     {
@@ -98,10 +103,10 @@ export const gc: RuleGroup = {
       says: 'without a list GC releases nothing, and fails with code 7',
       source: `${SOURCE}; section 5, Error`,
       needs: ['GC', 'reserves', 'few'],
-      async check(bench) {
-        await collect(bench, {}, false);
-        await expectFree(bench, 0);
-        const answer = await bench.call('GC', { ipam: bench.claims.few?.ipam });
+      async check(harness) {
+        await fillAndCollect(harness, {}, false);
+        await expectFree(harness, 0);
+        const answer = await harness.call('GC', { ipam: harness.claims.few?.ipam });
         expect(answer.json?.['code'] === 7, describeAnswer(answer));
       },
     },
@@ -111,22 +116,29 @@ export const gc: RuleGroup = {
       says: 'with a list that cannot be read GC releases nothing, and fails with code 6 or 7',
       source: SOURCE,
       needs: ['GC', 'reserves', 'few'],
-      async check(bench) {
-        await fillUp(bench);
-        bench.age();
-        const ipam = bench.claims.few?.ipam;
-        const strange = ['all', 7, {}, ['fill-1'], [{ containerID: 1 }], [{ ifname: 'eth0' }]];
-        await each(
-          strange,
+      async check(harness) {
+        await exhaustRange(harness);
+        harness.age();
+        const ipam = harness.claims.few?.ipam;
+        const malformedLists = [
+          'all',
+          7,
+          {},
+          ['fill-1'],
+          [{ containerID: 1 }],
+          [{ ifname: 'eth0' }],
+        ];
+        await checkEach(
+          malformedLists,
           (list) => JSON.stringify(list),
           async (list) => {
             const config = { 'cni.dev/valid-attachments': list };
-            const answer = await bench.call('GC', { ipam, config });
-            const isRight = answer.json?.['code'] === 6 || answer.json?.['code'] === 7;
-            expect(answer.status !== 0 && isRight, describeAnswer(answer));
+            const answer = await harness.call('GC', { ipam, config });
+            const hasExpectedCode = answer.json?.['code'] === 6 || answer.json?.['code'] === 7;
+            expect(answer.status !== 0 && hasExpectedCode, describeAnswer(answer));
           },
         );
-        await expectFree(bench, 0);
+        await expectFree(harness, 0);
       },
     },
     {
@@ -135,12 +147,12 @@ export const gc: RuleGroup = {
       says: 'GC releases nothing of another network',
       source: `${SOURCE} ("attachments to this network")`,
       needs: ['GC', 'reserves', 'few'],
-      async check(bench) {
-        const ipam = bench.claims.few?.ipam;
-        await fillUp(bench);
-        bench.age();
-        await bench.succeed('GC', { ipam, config: { name: 'another', ...valid([]) } });
-        await expectFree(bench, 0);
+      async check(harness) {
+        const ipam = harness.claims.few?.ipam;
+        await exhaustRange(harness);
+        harness.age();
+        await harness.succeed('GC', { ipam, config: { name: 'another', ...validAttachments([]) } });
+        await expectFree(harness, 0);
       },
     },
     {
@@ -149,11 +161,11 @@ export const gc: RuleGroup = {
       says: 'attachments are told apart by their interface, too',
       source: SOURCE,
       needs: ['GC', 'reserves', 'few'],
-      async check(bench) {
-        const others = listed(bench, 2);
+      async check(harness) {
+        const others = attachmentsFrom(harness, 2);
         const wrong = { containerID: 'fill-1', ifname: 'eth1' };
-        await collect(bench, valid([wrong, ...others]));
-        await expectFree(bench, 1);
+        await fillAndCollect(harness, validAttachments([wrong, ...others]));
+        await expectFree(harness, 1);
       },
     },
     {
@@ -162,10 +174,10 @@ export const gc: RuleGroup = {
       says: 'attachments in the list that the plugin does not know are ignored, as are unknown keys',
       source: SOURCE,
       needs: ['GC'],
-      async check(bench) {
+      async check(harness) {
         const one = { containerID: 'never-added', ifname: 'eth0', notYetKnown: true };
-        const config = { ...valid([one]), 'cni.dev/not-yet-known': [] };
-        for (let round = 0; round < 2; round++) await bench.succeed('GC', { config });
+        const config = { ...validAttachments([one]), 'cni.dev/not-yet-known': [] };
+        for (let round = 0; round < 2; round++) await harness.succeed('GC', { config });
       },
     },
     {
@@ -174,8 +186,8 @@ export const gc: RuleGroup = {
       says: 'GC needs no variable but CNI_COMMAND and CNI_PATH, and prints nothing',
       source: SOURCE,
       needs: ['GC'],
-      async check(bench) {
-        const answer = await bench.succeed('GC', { config: valid([]) });
+      async check(harness) {
+        const answer = await harness.succeed('GC', { config: validAttachments([]) });
         expect(answer.stdout === '', describeAnswer(answer));
       },
     },
@@ -185,9 +197,9 @@ export const gc: RuleGroup = {
       says: 'the list may be in `cni.dev/attachments`, as in an earlier text of the specification',
       source: 'libcni, GCNetworkList, which sends both',
       needs: ['GC', 'gcOldKey', 'few'],
-      async check(bench) {
-        await collect(bench, { 'cni.dev/attachments': listed(bench, 3) });
-        await expectFree(bench, 2);
+      async check(harness) {
+        await fillAndCollect(harness, { 'cni.dev/attachments': attachmentsFrom(harness, 3) });
+        await expectFree(harness, 2);
       },
     },
   ],

@@ -1,13 +1,13 @@
 // Standard input in every bad form: the right code, and never a crash or a hang.
 
 import { describeAnswer } from '../bench.ts';
-import { each, expect } from '../broken.ts';
+import { checkEach, expect } from '../broken.ts';
 import type { Answer } from '../callPlugin.ts';
 import type { RuleGroup } from '../rule.ts';
 
-const CODES = '1.1.0, section 5, Error';
+const SOURCE = '1.1.0, section 5, Error';
 
-function hasCode(answer: Answer, ...codes: readonly unknown[]): void {
+function expectErrorCode(answer: Answer, ...codes: readonly unknown[]): void {
   expect(answer.status !== undefined, describeAnswer(answer));
   expect(answer.status !== 0 && codes.includes(answer.json?.['code']), describeAnswer(answer));
 }
@@ -19,45 +19,45 @@ export const input: RuleGroup = {
       id: 'input-1',
       level: 'should',
       says: 'empty input is code 5 or 6',
-      source: CODES,
-      check: (bench) =>
-        each(
+      source: SOURCE,
+      check: (harness) =>
+        checkEach(
           ['ADD', 'DEL'],
           (verb) => verb,
-          async (verb) => hasCode(await bench.call(verb, { input: '' }), 5, 6),
+          async (verb) => expectErrorCode(await harness.call(verb, { input: '' }), 5, 6),
         ),
     },
     {
       id: 'input-2',
       level: 'should',
       says: 'input that is not JSON is code 6',
-      source: CODES,
-      check: (bench) =>
-        each(
+      source: SOURCE,
+      check: (harness) =>
+        checkEach(
           ['hello', '{', '{"cniVersion":"1.0.0",}', '\u0000', '{"name":"a"} {"name":"b"}'],
           (text) => JSON.stringify(text),
-          async (text) => hasCode(await bench.call('ADD', { input: text }), 6),
+          async (text) => expectErrorCode(await harness.call('ADD', { input: text }), 6),
         ),
     },
     {
       id: 'input-3',
       level: 'should',
       says: 'JSON that is not an object is code 6 or 7',
-      source: CODES,
-      check: (bench) =>
-        each(
+      source: SOURCE,
+      check: (harness) =>
+        checkEach(
           ['[]', '7', '"text"', 'true', 'null'],
           (text) => text,
-          async (text) => hasCode(await bench.call('ADD', { input: text }), 6, 7),
+          async (text) => expectErrorCode(await harness.call('ADD', { input: text }), 6, 7),
         ),
     },
     {
       id: 'input-4',
       level: 'should',
       says: 'a value of a wrong type is code 6 or 7',
-      source: CODES,
-      check: (bench) =>
-        each(
+      source: SOURCE,
+      check: (harness) =>
+        checkEach(
           [
             { cniVersion: 1 },
             { name: ['a'] },
@@ -68,11 +68,11 @@ export const input: RuleGroup = {
           ],
           (config) => JSON.stringify(config),
           async (config) => {
-            const answer = await bench.call('ADD', { config });
+            const answer = await harness.call('ADD', { config });
             // What it does not need a plugin need not read.
             const isNeeded = !('prevResult' in config || 'runtimeConfig' in config);
-            if (isNeeded || answer.status !== 0) hasCode(answer, 6, 7);
-            else await bench.succeed('DEL');
+            if (isNeeded || answer.status !== 0) expectErrorCode(answer, 6, 7);
+            else await harness.succeed('DEL');
           },
         ),
     },
@@ -80,24 +80,24 @@ export const input: RuleGroup = {
       id: 'input-5',
       level: 'should',
       says: 'a missing network name is code 7',
-      source: `${CODES}; section 1`,
-      check: (bench) =>
-        each(
+      source: `${SOURCE}; section 1`,
+      check: (harness) =>
+        checkEach(
           ['ADD', 'DEL'],
           (verb) => verb,
-          async (verb) => hasCode(await bench.call(verb, { config: { name: null } }), 7),
+          async (verb) => expectErrorCode(await harness.call(verb, { config: { name: null } }), 7),
         ),
     },
     {
       id: 'input-6',
       level: 'should',
       says: 'a network name that could be part of a path is code 7',
-      source: `${CODES}; section 1 ("must not contain characters disallowed in file paths")`,
-      check: (bench) =>
-        each(
+      source: `${SOURCE}; section 1 ("must not contain characters disallowed in file paths")`,
+      check: (harness) =>
+        checkEach(
           ['..', '.', 'a/b', '../../tmp/x', '/etc', '-x', ' x', 'a b', 'a\u0000b', 'é'],
           (name) => JSON.stringify(name),
-          async (name) => hasCode(await bench.call('ADD', { config: { name } }), 7),
+          async (name) => expectErrorCode(await harness.call('ADD', { config: { name } }), 7),
         ),
     },
     {
@@ -105,8 +105,8 @@ export const input: RuleGroup = {
       level: 'must',
       says: '10 MB of input and 100,000 nested lists get a reply, not a crash',
       source: '1.1.0, section 2, Errors',
-      check: (bench) =>
-        each(
+      check: (harness) =>
+        checkEach(
           [
             { name: '10 MB', text: `{"cniVersion":"1.0.0","name":"${'x'.repeat(10_000_000)}"}` },
             { name: 'nested lists', text: '['.repeat(100_000) },
@@ -114,7 +114,7 @@ export const input: RuleGroup = {
           ],
           ({ name }) => name,
           async ({ text }) => {
-            const answer = await bench.call('ADD', { input: text });
+            const answer = await harness.call('ADD', { input: text });
             expect(answer.status !== undefined, describeAnswer(answer));
             expect(answer.status !== 0 && answer.json !== undefined, describeAnswer(answer));
           },
@@ -125,8 +125,8 @@ export const input: RuleGroup = {
       level: 'must',
       says: 'a valid configuration with 100 kB of other keys works',
       source: '1.1.0, section 1, Plugin configuration objects',
-      async check(bench) {
-        await bench.add({
+      async check(harness) {
+        await harness.add({
           config: { others: Array.from({ length: 100 }, () => 'x'.repeat(1000)) },
         });
       },

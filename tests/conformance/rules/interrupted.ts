@@ -4,36 +4,36 @@
 // strace ends the process at the n-th of its calls that change files, for each n until it survives, so that
 // each run hits the same places. It hits each thread's n-th call, and there are never fewer.
 
-import { type Bench, parseAddResult, type Verb } from '../bench.ts';
+import { type Harness, parseAddResult, type Verb } from '../bench.ts';
 import { expect } from '../broken.ts';
 import type { RuleGroup } from '../rule.ts';
 
 /** Calls that change files, by the names of both new and old kernels' interfaces. */
-const CHANGES = [
+const MUTATING_SYSCALLS = [
   ['write', 'writev', 'pwrite64', 'ftruncate'],
   ['openat', 'open', 'creat'],
   ['mkdir', 'mkdirat', 'symlink', 'symlinkat', 'link', 'linkat'],
   ['rename', 'renameat', 'renameat2', 'unlink', 'unlinkat', 'rmdir'],
   ['flock', 'fcntl', 'utimensat'],
 ];
-const MOST = 60;
+const MAX_KILL_POINTS = 60;
 
 /** Runs the verb again and again, killed one call later each time; `before` and `after` frame each run. */
-async function killEverywhere(
-  bench: Bench,
+async function killAtEachSyscall(
+  harness: Harness,
   verb: Verb,
   before: (id: string) => Promise<unknown>,
   after: (id: string) => Promise<unknown>,
 ): Promise<void> {
-  const ipam = bench.claims.few?.ipam;
-  for (const [kind, names] of CHANGES.entries()) {
+  const ipam = harness.claims.few?.ipam;
+  for (const [kind, names] of MUTATING_SYSCALLS.entries()) {
     const calls = names.map((name) => `?${name}`).join(',');
-    for (let nth = 1; nth <= MOST; nth++) {
+    for (let nth = 1; nth <= MAX_KILL_POINTS; nth++) {
       const id = `killed-${kind}-${nth}`;
       await before(id);
       const inject = `inject=${calls}:signal=SIGKILL:when=${nth}`;
       const tracer = ['/usr/bin/strace', '-f', '-qq', '-o', '/dev/null', '-e', inject];
-      const { status } = await bench.call(verb, { id, ipam, tracer });
+      const { status } = await harness.call(verb, { id, ipam, tracer });
       await after(id);
       if (status === 0) break;
     }
@@ -41,10 +41,10 @@ async function killEverywhere(
 }
 
 /** Nothing is lost. How much is may depend on the scheduler, so the reason does not count. */
-async function expectWhole(bench: Bench): Promise<void> {
-  const ipam = bench.claims.few?.ipam;
-  for (let at = 0; at < (bench.claims.few?.addresses ?? 0); at++) {
-    const { status } = await bench.call('ADD', { ipam, id: `next-${at}` });
+async function expectNoLeak(harness: Harness): Promise<void> {
+  const ipam = harness.claims.few?.ipam;
+  for (let at = 0; at < (harness.claims.few?.addresses ?? 0); at++) {
+    const { status } = await harness.call('ADD', { ipam, id: `next-${at}` });
     expect(status === 0, 'an address is leaked permanently');
   }
 }
@@ -58,13 +58,13 @@ export const interrupted: RuleGroup = {
       says: 'wherever ADD is killed, DEL releases what it had allocated',
       source: '1.1.0, section 3, Lifecycle & Ordering; section 2, DEL',
       needs: ['strace', 'reserves', 'few'],
-      async check(bench) {
-        const ipam = bench.claims.few?.ipam;
-        const nothing = async (): Promise<void> => undefined;
-        await killEverywhere(bench, 'ADD', nothing, async (id) => {
-          await bench.succeed('DEL', { ipam, id });
+      async check(harness) {
+        const ipam = harness.claims.few?.ipam;
+        const noop = async (): Promise<void> => undefined;
+        await killAtEachSyscall(harness, 'ADD', noop, async (id) => {
+          await harness.succeed('DEL', { ipam, id });
         });
-        await expectWhole(bench);
+        await expectNoLeak(harness);
       },
     },
     {
@@ -73,15 +73,15 @@ export const interrupted: RuleGroup = {
       says: 'wherever DEL is killed, a second DEL releases the address',
       source: '1.1.0, section 2, DEL',
       needs: ['strace', 'reserves', 'few'],
-      async check(bench) {
-        const ipam = bench.claims.few?.ipam;
-        await killEverywhere(
-          bench,
+      async check(harness) {
+        const ipam = harness.claims.few?.ipam;
+        await killAtEachSyscall(
+          harness,
           'DEL',
-          (id) => bench.add({ ipam, id }),
-          (id) => bench.succeed('DEL', { ipam, id }),
+          (id) => harness.add({ ipam, id }),
+          (id) => harness.succeed('DEL', { ipam, id }),
         );
-        await expectWhole(bench);
+        await expectNoLeak(harness);
       },
     },
     {
@@ -90,19 +90,19 @@ export const interrupted: RuleGroup = {
       says: 'an ADD killed anywhere can be repeated, at the latest after a DEL',
       source: "the plugin's documentation",
       needs: ['strace', 'refusesRepeats', 'few'],
-      async check(bench) {
-        const ipam = bench.claims.few?.ipam;
-        const nothing = async (): Promise<void> => undefined;
-        await killEverywhere(bench, 'ADD', nothing, async (id) => {
+      async check(harness) {
+        const ipam = harness.claims.few?.ipam;
+        const noop = async (): Promise<void> => undefined;
+        await killAtEachSyscall(harness, 'ADD', noop, async (id) => {
           // Killed when all was in place, it cannot be told from one that was answered.
-          const again = await bench.call('ADD', { ipam, id });
-          if (again.status !== 0) await bench.succeed('DEL', { ipam, id });
+          const retry = await harness.call('ADD', { ipam, id });
+          if (retry.status !== 0) await harness.succeed('DEL', { ipam, id });
           const { addresses } =
-            again.status === 0 ? parseAddResult(again) : await bench.add({ ipam, id });
+            retry.status === 0 ? parseAddResult(retry) : await harness.add({ ipam, id });
           expect(addresses.length > 0, 'it gives no address');
-          await bench.succeed('DEL', { ipam, id });
+          await harness.succeed('DEL', { ipam, id });
         });
-        await expectWhole(bench);
+        await expectNoLeak(harness);
       },
     },
   ],

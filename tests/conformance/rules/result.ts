@@ -1,11 +1,11 @@
 // What ADD answers: an abbreviated result, shaped for the version asked.
 
 import { isIP } from 'node:net';
-import { bare } from '../bench.ts';
-import { each, expect } from '../broken.ts';
-import { brief, isObject } from '../json.ts';
+import { withoutPrefixLength } from '../bench.ts';
+import { checkEach, expect } from '../broken.ts';
+import { abbreviate, isObject } from '../json.ts';
 import type { RuleGroup } from '../rule.ts';
-import { everyAdd, versionsOf } from './everyVersion.ts';
+import { checkAddPerVersion, versionsInRange } from './everyVersion.ts';
 import { isCidr } from './prefixes.ts';
 
 export const result: RuleGroup = {
@@ -16,16 +16,16 @@ export const result: RuleGroup = {
       level: 'must',
       says: 'ADD prints one JSON object and nothing else, and exits with 0',
       source: '1.1.0, section 5',
-      check: (bench) => everyAdd(bench, () => undefined),
+      check: (harness) => checkAddPerVersion(harness, () => undefined),
     },
     {
       id: 'result-2',
       level: 'must',
       says: '`cniVersion` is the version of the request',
       source: '1.1.0, section 5, ADD Success',
-      check: (bench) =>
-        everyAdd(bench, ({ result: { cniVersion } }, version) => {
-          expect(cniVersion === version, `it is ${brief(cniVersion)}`);
+      check: (harness) =>
+        checkAddPerVersion(harness, ({ result: { cniVersion } }, version) => {
+          expect(cniVersion === version, `it is ${abbreviate(cniVersion)}`);
         }),
     },
     {
@@ -33,8 +33,8 @@ export const result: RuleGroup = {
       level: 'must',
       says: 'there is no `interfaces`, and no `interface` in `ips`',
       source: '1.1.0, section 5, Delegated plugins (IPAM)',
-      check: (bench) =>
-        everyAdd(bench, ({ result: answer, ips }) => {
+      check: (harness) =>
+        checkAddPerVersion(harness, ({ result: answer, ips }) => {
           expect(!('interfaces' in answer), 'interfaces is there');
           expect(!ips.some((ip) => 'interface' in ip), 'ips has an interface');
         }),
@@ -44,11 +44,11 @@ export const result: RuleGroup = {
       level: 'must',
       says: '`ips` has at least one address, each with its prefix length',
       source: '1.1.0, section 4; section 5, ADD Success',
-      check: (bench) =>
-        everyAdd(bench, ({ ips }) => {
+      check: (harness) =>
+        checkAddPerVersion(harness, ({ ips }) => {
           expect(ips.length > 0, 'ips is empty');
-          const strange = ips.find(({ address }) => !isCidr(address));
-          expect(strange === undefined, `${strange?.address} is no address in CIDR notation`);
+          const invalid = ips.find(({ address }) => !isCidr(address));
+          expect(invalid === undefined, `${invalid?.address} is no address in CIDR notation`);
         }),
     },
     {
@@ -57,14 +57,16 @@ export const result: RuleGroup = {
       says: 'before 1.0.0 each address has its family in `version`',
       source: '0.3.0 to 0.4.0, IPs',
       needs: ['before 1.0.0'],
-      check: (bench) =>
-        everyAdd(
-          bench,
+      check: (harness) =>
+        checkAddPerVersion(
+          harness,
           ({ ips }) => {
-            const strange = ips.find((ip) => ip['version'] !== String(isIP(bare(ip.address))));
-            expect(strange === undefined, `version is ${brief(strange?.['version'])}`);
+            const invalid = ips.find(
+              (ip) => ip['version'] !== String(isIP(withoutPrefixLength(ip.address))),
+            );
+            expect(invalid === undefined, `version is ${abbreviate(invalid?.['version'])}`);
           },
-          versionsOf(bench, '0.3.0', '1.0.0'),
+          versionsInRange(harness, '0.3.0', '1.0.0'),
         ),
     },
     {
@@ -73,11 +75,11 @@ export const result: RuleGroup = {
       says: 'from 1.0.0 on there is no `version` in `ips`',
       source: '1.0.0, section 5, Success',
       needs: ['1.0.0'],
-      check: (bench) =>
-        everyAdd(
-          bench,
+      check: (harness) =>
+        checkAddPerVersion(
+          harness,
           ({ ips }) => expect(!ips.some((ip) => 'version' in ip), 'there is one'),
-          versionsOf(bench, '1.0.0'),
+          versionsInRange(harness, '1.0.0'),
         ),
     },
     {
@@ -85,13 +87,13 @@ export const result: RuleGroup = {
       level: 'must',
       says: 'a gateway is an address of the same family without a prefix length',
       source: '1.1.0, section 5, ADD Success; 0.4.0, IPs',
-      check: (bench) =>
-        everyAdd(bench, ({ ips }) => {
-          const strange = ips.find(
+      check: (harness) =>
+        checkAddPerVersion(harness, ({ ips }) => {
+          const invalid = ips.find(
             ({ address, gateway }) =>
-              gateway !== undefined && isIP(String(gateway)) !== isIP(bare(address)),
+              gateway !== undefined && isIP(String(gateway)) !== isIP(withoutPrefixLength(address)),
           );
-          expect(strange === undefined, `gateway is ${brief(strange?.gateway)}`);
+          expect(invalid === undefined, `gateway is ${abbreviate(invalid?.gateway)}`);
         }),
     },
     {
@@ -99,8 +101,8 @@ export const result: RuleGroup = {
       level: 'must',
       says: '`routes` and `dns`, if present, are a list and an object',
       source: '1.1.0, section 5, ADD Success',
-      check: (bench) =>
-        everyAdd(bench, ({ result: { routes = [], dns = {} } }) => {
+      check: (harness) =>
+        checkAddPerVersion(harness, ({ result: { routes = [], dns = {} } }) => {
           expect(Array.isArray(routes), 'routes is no list');
           expect(isObject(dns), 'dns is no object');
         }),
@@ -110,9 +112,9 @@ export const result: RuleGroup = {
       level: 'must',
       says: 'ADD accepts a `prevResult`',
       source: '1.1.0, section 2, ADD',
-      check: (bench) =>
-        each(
-          bench.versions,
+      check: (harness) =>
+        checkEach(
+          harness.versions,
           (version) => version,
           async (version) => {
             const id = `v${version.replaceAll('.', '-')}`;
@@ -120,7 +122,7 @@ export const result: RuleGroup = {
             const ips = [{ ...family, address: '192.0.2.9/24', interface: 0 }];
             const interfaces = [{ name: 'eth9', sandbox: '/run/netns/conformance' }];
             const prevResult = { cniVersion: version, interfaces, ips, routes: [], dns: {} };
-            await bench.add({ version, id, config: { prevResult } });
+            await harness.add({ version, id, config: { prevResult } });
           },
         ),
     },

@@ -3,7 +3,7 @@
 import { describeAnswer } from '../bench.ts';
 import { expect } from '../broken.ts';
 import type { RuleGroup } from '../rule.ts';
-import { fillUp } from './fillUp.ts';
+import { exhaustRange } from './fillUp.ts';
 
 const SOURCE = '1.1.0, section 2, STATUS';
 
@@ -16,10 +16,10 @@ export const status: RuleGroup = {
       says: 'STATUS succeeds when ADD can, without any variable but CNI_COMMAND',
       source: SOURCE,
       needs: ['STATUS'],
-      async check(bench) {
-        await bench.succeed('STATUS', { env: { CNI_PATH: undefined } });
-        await bench.add();
-        await bench.succeed('STATUS');
+      async check(harness) {
+        await harness.succeed('STATUS', { env: { CNI_PATH: undefined } });
+        await harness.add();
+        await harness.succeed('STATUS');
       },
     },
     {
@@ -28,10 +28,10 @@ export const status: RuleGroup = {
       says: 'STATUS fails with 50 or 51 when the plugin cannot work',
       source: SOURCE,
       needs: ['STATUS', 'unready'],
-      async check(bench) {
-        const answer = await bench.call('STATUS', { ipam: bench.claims.unready?.ipam });
-        const isRight = answer.json?.['code'] === 50 || answer.json?.['code'] === 51;
-        expect(answer.status !== 0 && isRight, describeAnswer(answer));
+      async check(harness) {
+        const answer = await harness.call('STATUS', { ipam: harness.claims.unready?.ipam });
+        const hasExpectedCode = answer.json?.['code'] === 50 || answer.json?.['code'] === 51;
+        expect(answer.status !== 0 && hasExpectedCode, describeAnswer(answer));
       },
     },
     {
@@ -40,14 +40,14 @@ export const status: RuleGroup = {
       says: 'STATUS fails when no address is left, and succeeds again when one is',
       source: SOURCE,
       needs: ['STATUS', 'reserves', 'few'],
-      async check(bench) {
-        const ipam = { ...bench.claims.few?.ipam, ...bench.claims.statusWhenFull?.ipam };
-        await bench.succeed('STATUS', { ipam });
-        await fillUp(bench);
-        const answer = await bench.call('STATUS', { ipam });
+      async check(harness) {
+        const ipam = { ...harness.claims.few?.ipam, ...harness.claims.statusWhenFull?.ipam };
+        await harness.succeed('STATUS', { ipam });
+        await exhaustRange(harness);
+        const answer = await harness.call('STATUS', { ipam });
         expect(answer.status !== 0, `STATUS succeeds: ${describeAnswer(answer)}`);
-        await bench.succeed('DEL', { ipam, id: 'fill-1' });
-        await bench.succeed('STATUS', { ipam });
+        await harness.succeed('DEL', { ipam, id: 'fill-1' });
+        await harness.succeed('STATUS', { ipam });
       },
     },
     {
@@ -56,8 +56,8 @@ export const status: RuleGroup = {
       says: 'DEL works also when STATUS fails',
       source: SOURCE,
       needs: ['STATUS', 'unready'],
-      async check(bench) {
-        await bench.succeed('DEL', { ipam: bench.claims.unready?.ipam });
+      async check(harness) {
+        await harness.succeed('DEL', { ipam: harness.claims.unready?.ipam });
       },
     },
   ],

@@ -1,8 +1,8 @@
 // VERSION tells a runtime which versions it may speak, before anything is configured.
 
 import { describeAnswer } from '../bench.ts';
-import { each, expect } from '../broken.ts';
-import { brief } from '../json.ts';
+import { checkEach, expect } from '../broken.ts';
+import { abbreviate } from '../json.ts';
 import type { RuleGroup } from '../rule.ts';
 
 const semver = /^\d+\.\d+\.\d+$/;
@@ -15,12 +15,12 @@ export const version: RuleGroup = {
       level: 'must',
       says: 'VERSION lists the versions that are supported',
       source: '1.1.0, section 5, VERSION Success',
-      async check(bench) {
-        const { json } = await bench.succeed('VERSION');
+      async check(harness) {
+        const { json } = await harness.succeed('VERSION');
         const listed = json?.['supportedVersions'];
         expect(Array.isArray(listed) && listed.length > 0, 'there is no list of versions');
-        const strange = listed.find((one) => typeof one !== 'string' || !semver.test(one));
-        expect(strange === undefined, `${brief(strange)} is no version`);
+        const invalid = listed.find((one) => typeof one !== 'string' || !semver.test(one));
+        expect(invalid === undefined, `${abbreviate(invalid)} is no version`);
         expect(new Set(listed).size === listed.length, 'a version is listed twice');
       },
     },
@@ -29,14 +29,17 @@ export const version: RuleGroup = {
       level: 'must',
       says: 'VERSION echoes the `cniVersion` of its input, whichever it is',
       source: '1.1.0, section 5, VERSION Success',
-      check: (bench) =>
-        each(
-          [...bench.listed, '9.9.9'],
+      check: (harness) =>
+        checkEach(
+          [...harness.listed, '9.9.9'],
           (requested) => requested,
           async (requested) => {
             const input = JSON.stringify({ cniVersion: requested });
-            const { json } = await bench.succeed('VERSION', { input });
-            expect(json?.['cniVersion'] === requested, `answers ${brief(json?.['cniVersion'])}`);
+            const { json } = await harness.succeed('VERSION', { input });
+            expect(
+              json?.['cniVersion'] === requested,
+              `answers ${abbreviate(json?.['cniVersion'])}`,
+            );
           },
         ),
     },
@@ -45,8 +48,8 @@ export const version: RuleGroup = {
       level: 'must',
       says: 'VERSION needs no variable but CNI_COMMAND',
       source: '1.1.0, section 2, VERSION',
-      async check(bench) {
-        await bench.succeed('VERSION', { input: '{"cniVersion":"1.0.0"}' });
+      async check(harness) {
+        await harness.succeed('VERSION', { input: '{"cniVersion":"1.0.0"}' });
       },
     },
     {
@@ -54,15 +57,15 @@ export const version: RuleGroup = {
       level: 'must',
       says: 'each listed version works, and its results carry it',
       source: '1.1.0, section 5, ADD Success',
-      check: (bench) =>
-        each(
-          bench.listed,
+      check: (harness) =>
+        checkEach(
+          harness.listed,
           (listed) => listed,
           async (listed) => {
             const id = `v${listed.replaceAll('.', '-')}`;
-            const { json } = await bench.succeed('ADD', { version: listed, id });
-            expect(json?.['cniVersion'] === listed, `carries ${brief(json?.['cniVersion'])}`);
-            await bench.succeed('DEL', { version: listed, id });
+            const { json } = await harness.succeed('ADD', { version: listed, id });
+            expect(json?.['cniVersion'] === listed, `carries ${abbreviate(json?.['cniVersion'])}`);
+            await harness.succeed('DEL', { version: listed, id });
           },
         ),
     },
@@ -71,12 +74,12 @@ export const version: RuleGroup = {
       level: 'must',
       says: 'a version that is not listed is refused with code 1',
       source: '1.1.0, section 5, Error',
-      check: (bench) =>
-        each(
+      check: (harness) =>
+        checkEach(
           ['0.9.9', '1.99.0', '99.0.0'],
           (requested) => requested,
           async (requested) => {
-            const answer = await bench.call('ADD', { version: requested });
+            const answer = await harness.call('ADD', { version: requested });
             expect(answer.status !== 0 && answer.json?.['code'] === 1, describeAnswer(answer));
           },
         ),
@@ -86,11 +89,11 @@ export const version: RuleGroup = {
       level: 'convention',
       says: 'a configuration without `cniVersion` counts as 0.1.0',
       source: 'libcni, pkg/types/create, DecodeVersion',
-      async check(bench) {
-        const answer = await bench.call('ADD', { config: { cniVersion: null } });
+      async check(harness) {
+        const answer = await harness.call('ADD', { config: { cniVersion: null } });
         const isRefused = answer.status !== 0 && answer.json?.['code'] === 1;
         const isDone = answer.status === 0 && answer.json?.['cniVersion'] === '0.1.0';
-        expect(bench.listed.includes('0.1.0') ? isDone : isRefused, describeAnswer(answer));
+        expect(harness.listed.includes('0.1.0') ? isDone : isRefused, describeAnswer(answer));
       },
     },
     {
@@ -99,10 +102,10 @@ export const version: RuleGroup = {
       says: 'CHECK before 0.4.0 is refused with code 1',
       source: '1.1.0, section 5, Error; CHECK came with 0.4.0',
       needs: ['CHECK'],
-      async check(bench) {
-        const added = await bench.add({ version: '0.3.1' });
+      async check(harness) {
+        const added = await harness.add({ version: '0.3.1' });
         const config = { prevResult: added.result };
-        const answer = await bench.call('CHECK', { version: '0.3.1', config });
+        const answer = await harness.call('CHECK', { version: '0.3.1', config });
         expect(answer.status !== 0 && answer.json?.['code'] === 1, describeAnswer(answer));
       },
     },
@@ -112,13 +115,13 @@ export const version: RuleGroup = {
       says: 'GC and STATUS before 1.1.0 are refused with code 1',
       source: '1.1.0, section 5, Error; both came with 1.1.0',
       needs: ['GC'],
-      check: (bench) =>
-        each(
+      check: (harness) =>
+        checkEach(
           ['GC', 'STATUS'],
           (verb) => verb,
           async (verb) => {
             const config = { 'cni.dev/valid-attachments': [] };
-            const answer = await bench.call(verb, { version: '1.0.0', config });
+            const answer = await harness.call(verb, { version: '1.0.0', config });
             expect(answer.status !== 0 && answer.json?.['code'] === 1, describeAnswer(answer));
           },
         ),

@@ -41,7 +41,7 @@ export const hedgerow: Subject = {
     const { root } = makeRunDirectory(pools, { base: state });
     renameSync(root, join(state, 'run'));
   },
-  age: (state) => makeOld(join(state, 'run')),
+  age: (state) => backdateFiles(join(state, 'run')),
   claims: {
     ranges: [['10.1.0.0/25']],
     reserves: true,
@@ -74,11 +74,11 @@ export const hedgerow: Subject = {
 };
 
 /** GC spares what is younger than a minute: an ADD could be under way. */
-function makeOld(directory: string): void {
-  const then = Date.now() / 1000 - 600;
+function backdateFiles(directory: string): void {
+  const pastSeconds = Date.now() / 1000 - 600;
   for (const entry of readdirSync(directory, { withFileTypes: true })) {
     const path = join(directory, entry.name);
-    if (entry.isDirectory()) makeOld(path);
-    lutimesSync(path, then, then);
+    if (entry.isDirectory()) backdateFiles(path);
+    lutimesSync(path, pastSeconds, pastSeconds);
   }
 }

@@ -26,8 +26,8 @@ export function createCgroups(name: string): Cgroups {
       writeFileSync(join(group, file), readFileSync(join(group, '..', file)));
   }
   return {
-    enterRoot: entering(roots),
-    enterServices: entering(services),
+    enterRoot: enterPrefix(roots),
+    enterServices: enterPrefix(services),
     async remove() {
       for (const root of roots) await until(`the cgroup ${root} is empty`, () => removeTree(root));
     },
@@ -43,7 +43,7 @@ function parents(): readonly string[] {
   return own.length > 0 ? own : ['/sys/fs/cgroup'];
 }
 
-function entering(groups: readonly string[]): readonly string[] {
+function enterPrefix(groups: readonly string[]): readonly string[] {
   const moves = groups.map((group) => `echo $$ >'${group}/cgroup.procs' && `);
   return ['sh', '-c', `${moves.join('')}exec "$@"`, 'enter'];
 }

@@ -40,8 +40,8 @@ export async function startControlPlane(
   );
   control.start('etcd', ['--data-dir=/var/lib/etcd', '--unsafe-no-fsync', '--log-level=error']);
   // The API server exits if etcd does not answer within 20 s.
-  const listens = (): Promise<string> => control.sh(': </dev/tcp/127.0.0.1/2379');
-  await until('etcd listens', listens, commandTimeoutMs);
+  const probeEtcd = (): Promise<string> => control.sh(': </dev/tcp/127.0.0.1/2379');
+  await until('etcd listens', probeEtcd, commandTimeoutMs);
   const crash = control.start(
     'kube-apiserver',
     flags({
@@ -65,7 +65,7 @@ export async function startControlPlane(
   const isReady = (): Promise<string> => control.sh('kubectl get --raw /readyz');
   await Promise.race([
     crash,
-    until('the API server is ready', () => slowly(isReady), commandTimeoutMs),
+    until('the API server is ready', () => afterOneSecond(isReady), commandTimeoutMs),
   ]);
   // One instance of each runs, and a starved one must not lose an election.
   const shared = { kubeconfig: kubeconfigOf(home, 'admin'), 'leader-elect': false };
@@ -76,7 +76,7 @@ export async function startControlPlane(
 }
 
 /** Waits a second before `check`: each kubectl costs a tenth of a CPU second. */
-export async function slowly<T>(check: () => Promise<T>): Promise<T> {
+export async function afterOneSecond<T>(check: () => Promise<T>): Promise<T> {
   await new Promise((next) => setTimeout(next, 1000));
   return check();
 }

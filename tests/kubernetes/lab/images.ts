@@ -12,10 +12,10 @@ export const busyboxImage = 'localhost/busybox:lab';
 
 /** Builds Hedgerow's image from the current build, uncompressed, in `folder`. */
 export async function hedgerowArchive(folder: string): Promise<string> {
-  const here = targets.filter(({ arch }) => arch === process.arch);
+  const nativeTargets = targets.filter(({ arch }) => arch === process.arch);
   const [file = ''] = await makePackages({
     only: ['oci'],
-    targets: here,
+    targets: nativeTargets,
     compression: 0,
     out: folder,
   });

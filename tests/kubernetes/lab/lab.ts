@@ -8,7 +8,7 @@ import { root } from '../../../scripts/setup/paths.mjs';
 import type { Cleanup } from '../../support/cleanup.ts';
 import { mustRun } from '../../support/run.ts';
 import { until } from '../../support/until.ts';
-import { controlAddress, kubeconfigOf, slowly, startControlPlane } from './controlPlane.ts';
+import { afterOneSecond, controlAddress, kubeconfigOf, startControlPlane } from './controlPlane.ts';
 import { busyboxArchive } from './images.ts';
 import { boot, commandTimeoutMs, type Machine } from './machine.ts';
 import { fetchTools } from './tools.ts';
@@ -32,7 +32,7 @@ export type NodeName = (typeof nodeNames)[number] | (typeof spareNames)[number];
 export type Network = 'cloud' | 'lan' | 'routed';
 
 /** How a node starts. By default it has its usual address, its machine id and a new boot id. */
-interface Start {
+interface PowerOnOptions {
   readonly address?: string;
   /** As kind restarts a node: with a new machine id, and the last boot id. */
   readonly isContainer?: boolean;
@@ -53,7 +53,7 @@ export interface Lab {
   /** Runs a script on every node that is on, now and whenever one gets a new disk. */
   provision(script: string): Promise<void>;
   powerOff(name: NodeName): Promise<void>;
-  powerOn(name: NodeName, how?: Start): Promise<void>;
+  powerOn(name: NodeName, options?: PowerOnOptions): Promise<void>;
   /** Powers a node off, and discards its disk. */
   destroy(name: NodeName): Promise<void>;
 }
@@ -73,7 +73,7 @@ const cloudSubnet = `nft 'add table bridge cloud
   add rule bridge cloud forward ip daddr != 192.0.2.0/24 drop'`;
 
 /** The script that imports an image archive on a node. */
-export function importing(archive: string): string {
+export function importImageCommand(archive: string): string {
   return `ctr --namespace k8s.io images import ${archive}`;
 }
 
@@ -90,20 +90,20 @@ export async function startLab(cleanup: Cleanup, network: Network = 'cloud'): Pr
     ip address add ${controlAddress}/24 dev lan
     echo 0 >/proc/sys/net/ipv4/ip_forward`);
   if (network !== 'lan') await control.sh(cloudSubnet);
-  const plane = startControlPlane(control, home, [...nodeNames, ...spareNames]);
+  const controlPlane = startControlPlane(control, home, [...nodeNames, ...spareNames]);
   const runtimes = { 'worker-1': [tools.containerd2], 'worker-2': [tools.containerd17] };
   const nodes = new Map<NodeName, Machine>();
-  const provisions = [importing(await busyboxArchive(join(home, 'busybox')))];
+  const provisionScripts = [importImageCommand(await busyboxArchive(join(home, 'busybox')))];
   const installed = new Set<NodeName>();
   const sh = (script: string): Promise<string> => control.sh(`cd ${home}\n${script}`);
   const lab: Lab = {
     home,
     control,
     sh,
-    eventually: (script) => until(script, () => slowly(() => sh(script)), commandTimeoutMs),
-    node: (name) => nodes.get(name) ?? isOff(name),
+    eventually: (script) => until(script, () => afterOneSecond(() => sh(script)), commandTimeoutMs),
+    node: (name) => nodes.get(name) ?? throwNodeOff(name),
     async provision(script) {
-      provisions.push(script);
+      provisionScripts.push(script);
       await Promise.all([...nodes.values()].map((node) => node.sh(script)));
     },
     async powerOff(name) {
@@ -115,25 +115,25 @@ export async function startLab(cleanup: Cleanup, network: Network = 'cloud'): Pr
       rmSync(join(home, name), { recursive: true });
       installed.delete(name);
     },
-    async powerOn(name, { isContainer = false, ...how } = {}) {
+    async powerOn(name, { isContainer = false, ...options } = {}) {
       const path = [...(runtimes[name as keyof typeof runtimes] ?? []), tools.kubernetes];
       const node = await boot({ name, disk: join(home, name), path, isContainer });
       cleanup.add(name, node.powerOff);
       nodes.set(name, node);
       const isRemote = network === 'routed' && name === 'worker-1';
-      const address = how.address ?? (isRemote ? remoteAddress : addressOf(name));
+      const address = options.address ?? (isRemote ? remoteAddress : addressOf(name));
       await plugIn(control, node, address);
       await startRuntime(node, home);
-      if (!installed.has(name)) await node.sh(provisions.join('\n'));
+      if (!installed.has(name)) await node.sh(provisionScripts.join('\n'));
       installed.add(name);
-      const crash = startKubelet(node, home, address, await plane);
+      const crash = startKubelet(node, home, address, await controlPlane);
       await Promise.race([
         crash,
         lab.eventually(`kubectl get node/${name} serviceaccount/default`),
       ]);
     },
   };
-  await Promise.all([plane, ...nodeNames.map((name) => lab.powerOn(name))]);
+  await Promise.all([controlPlane, ...nodeNames.map((name) => lab.powerOn(name))]);
   return lab;
 }
 
@@ -162,6 +162,6 @@ async function plugIn(control: Machine, node: Machine, address: string): Promise
     echo 1 >/proc/sys/net/ipv4/ip_forward`);
 }
 
-function isOff(name: NodeName): never {
+function throwNodeOff(name: NodeName): never {
   throw new Error(`${name} is off.`);
 }

@@ -6,7 +6,7 @@ import { once } from 'node:events';
 import { closeSync, mkdirSync, openSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { goSettings } from '../../support/goSettings.ts';
-import { mustRun, type Ran, run } from '../../support/run.ts';
+import { mustRun, type RunResult, run } from '../../support/run.ts';
 import { createCgroups } from './cgroups.ts';
 
 /** A running machine. */
@@ -17,7 +17,7 @@ export interface Machine {
   /** The words that run a command on it. */
   readonly enter: readonly string[];
   /** Runs a Bash script, and resolves whatever its exit code. */
-  try(script: string): Promise<Ran>;
+  try(script: string): Promise<RunResult>;
   /** The output of a Bash script. Rejects if one of its commands fails. */
   sh(script: string): Promise<string>;
   /** Starts a service, which logs to PROGRAM.log on the disk. Rejects with the end of that log when it exits. */
@@ -53,24 +53,34 @@ export async function boot(options: MachineOptions): Promise<Machine> {
   else writeFileSync(join(disk, 'boot_id'), `${randomUUID()}\n`);
   const cgroups = createCgroups(`hedgerow-lab-${process.pid}-${name}`);
   const variables = { PATH: [...path, ...systemPath].join(':'), HOME: disk, ...goSettings, ...env };
-  const clean = ['env', '-i', ...Object.entries(variables).map((pair) => pair.join('='))];
+  const cleanEnv = ['env', '-i', ...Object.entries(variables).map((pair) => pair.join('='))];
   const script = ['bash', join(import.meta.dirname, 'boot.sh'), name, disk];
-  const unshare = ['unshare', ...namespaces, '--fork', '--mount-proc', ...clean, ...script];
+  const unshare = ['unshare', ...namespaces, '--fork', '--mount-proc', ...cleanEnv, ...script];
   const [command = '', ...args] = [...cgroups.enterRoot, ...unshare];
   // Its own process group keeps Ctrl-C from the machine, which the lab then shuts down in order.
-  const first = spawn(command, args, { stdio: ['pipe', 'pipe', 'inherit'], detached: true });
-  const ended = once(first, 'close');
+  const initProcess = spawn(command, args, { stdio: ['pipe', 'pipe', 'inherit'], detached: true });
+  const ended = once(initProcess, 'close');
   const powerOff = async (): Promise<void> => {
-    first.stdin.destroy();
+    initProcess.stdin.destroy();
     await ended;
     await cgroups.remove();
   };
-  if (await Promise.race([once(first.stdout, 'data').then(() => false), ended.then(() => true)])) {
+  if (
+    await Promise.race([once(initProcess.stdout, 'data').then(() => false), ended.then(() => true)])
+  ) {
     await powerOff();
     throw new Error(`The lab machine ${name} did not boot.`);
   }
-  const pid = Number(readFileSync(`/proc/${first.pid}/task/${first.pid}/children`, 'utf8'));
-  const enter = [...cgroups.enterServices, 'nsenter', `--target=${pid}`, ...namespaces, ...clean];
+  const pid = Number(
+    readFileSync(`/proc/${initProcess.pid}/task/${initProcess.pid}/children`, 'utf8'),
+  );
+  const enter = [
+    ...cgroups.enterServices,
+    'nsenter',
+    `--target=${pid}`,
+    ...namespaces,
+    ...cleanEnv,
+  ];
   const [shell = '', ...prefix] = enter;
   const bash = [...prefix, 'bash', '-e', '-o', 'pipefail', '-c'];
   return {
@@ -80,8 +90,8 @@ export async function boot(options: MachineOptions): Promise<Machine> {
     powerOff,
     try: (text) => run(shell, [...bash, text], { timeoutMs: commandTimeoutMs }),
     async sh(text) {
-      const ran = await mustRun(shell, [...bash, text], { timeoutMs: commandTimeoutMs });
-      return ran.stdout.trim();
+      const result = await mustRun(shell, [...bash, text], { timeoutMs: commandTimeoutMs });
+      return result.stdout.trim();
     },
     start: (program, args) =>
       startService([...enter, program, ...args], join(disk, `${program}.log`)),

@@ -5,9 +5,9 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { log, step } from '../../../scripts/setup/progress.mjs';
 import { createCleanup } from '../../support/cleanup.ts';
-import { machine, missing } from '../../support/requires.ts';
+import { findUnmetNeed, thisMachine } from '../../support/requires.ts';
 import { hedgerowArchive } from './images.ts';
-import { importing, type Lab, nodeNames, startLab } from './lab.ts';
+import { importImageCommand, type Lab, nodeNames, startLab } from './lab.ts';
 import { labNeeds } from './tools.ts';
 
 // After an early Ctrl-C, the start may still be waiting for a service.
@@ -18,9 +18,9 @@ async function main(args: readonly string[]): Promise<number> {
     process.stderr.write('usage: npm run lab -- kubernetes\n');
     return 2;
   }
-  const lacks = missing(labNeeds, machine());
-  if (lacks !== undefined) {
-    process.stderr.write(`The Kubernetes lab ${lacks}.\n`);
+  const unmetNeed = findUnmetNeed(labNeeds, thisMachine());
+  if (unmetNeed !== undefined) {
+    process.stderr.write(`The Kubernetes lab ${unmetNeed}.\n`);
     return 1;
   }
   const stopped = Promise.race(['SIGINT', 'SIGTERM', 'SIGHUP'].map((name) => once(process, name)));
@@ -29,7 +29,7 @@ async function main(args: readonly string[]): Promise<number> {
     const started = () => Promise.race([startLab(cleanup), stopped.then(() => undefined)]);
     const lab = await step('starting Kubernetes', started);
     if (lab === undefined) return 1;
-    await lab.provision(importing(await hedgerowArchive(join(lab.home, 'images'))));
+    await lab.provision(importImageCommand(await hedgerowArchive(join(lab.home, 'images'))));
     log(`The lab is up, without a pod network. Ctrl-C takes it down. In another shell, as root:
 
   export PATH=${writeCommands(lab)}:$PATH

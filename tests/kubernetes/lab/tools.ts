@@ -4,7 +4,7 @@ import { globSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { openApt } from '../../../scripts/setup/apt.mjs';
 import { condaBin } from '../../support/conda.ts';
-import { madeOnce } from '../../support/madeOnce.ts';
+import { cachedFolder } from '../../support/madeOnce.ts';
 import type { Needs } from '../../support/requires.ts';
 import { mustRun } from '../../support/run.ts';
 
@@ -58,13 +58,13 @@ export function helmBin(): Promise<string> {
 
 /** The programs of these packages, without their dependencies: they are written in Go and run on Debian 12. */
 async function debianBin(suite: string, packages: readonly string[]): Promise<string> {
-  const folder = await madeOnce(`debian-${suite}`, packages, async (empty) => {
-    const work = join(empty, 'work');
+  const folder = await cachedFolder(`debian-${suite}`, packages, async (targetDir) => {
+    const work = join(targetDir, 'work');
     const apt = await openApt(work, { type: 'deb', suite, arch: undefined });
     await apt('download', ...packages);
     for (const archive of globSync('*.deb', { cwd: work }))
       await mustRun('dpkg-deb', ['--extract', join(work, archive), work], { timeoutMs: 600_000 });
-    renameSync(join(work, 'usr/bin'), join(empty, 'bin'));
+    renameSync(join(work, 'usr/bin'), join(targetDir, 'bin'));
     rmSync(work, { recursive: true });
   });
   return join(folder, 'bin');

@@ -39,10 +39,10 @@ export async function startRuntime(node: Machine, home: string): Promise<void> {
   writeFileSync(baseSpec, JSON.stringify({ ...spec, hooks: { createContainer: [bootIdHook] } }));
   writeFileSync(config, containerdConfig(baseSpec));
   const crash = node.start('containerd', ['--config', config, '--log-level', 'warn']);
-  const answers = (): Promise<string> => node.sh('ctr version');
+  const probeContainerd = (): Promise<string> => node.sh('ctr version');
   await Promise.race([
     crash,
-    until(`containerd answers on ${node.name}`, answers, commandTimeoutMs),
+    until(`containerd answers on ${node.name}`, probeContainerd, commandTimeoutMs),
   ]);
 }
 

@@ -37,10 +37,10 @@ const roundOf = (choice: number): number => choice >> 1;
 const baseOf = (choice: number): number => choice & 1;
 const has = (bits: number, choice: number): boolean => (bits & (1 << choice)) !== 0;
 /** The highest choice among the bits, or -1. */
-const lastOf = (bits: number): number => 31 - Math.clz32(bits);
+const highestChoice = (bits: number): number => 31 - Math.clz32(bits);
 
 /** The result of a search. */
-export interface Explored {
+export interface ExploreResult {
   readonly states: number;
   /**
    * `fork`: both bases are decided. `deadlock`: the honest members cannot decide in a further round without the
@@ -65,28 +65,28 @@ class Voting {
   *next(state: State): Generator<readonly [string, State]> {
     for (const [at, member] of state.entries()) {
       for (const choice of this.#choices) {
-        const what = `${'XY'[baseOf(choice)]} in round ${roundOf(choice) + 1}`;
+        const label = `${'XY'[baseOf(choice)]} in round ${roundOf(choice) + 1}`;
         const { supports, votes } = member;
         if (this.#maySupport(state, member, choice))
           yield [
-            `${at} supports ${what}`,
+            `${at} supports ${label}`,
             state.with(at, { votes, supports: supports | (1 << choice) }),
           ];
         if (this.#mayVote(state, member, choice))
           yield [
-            `${at} votes for ${what}`,
+            `${at} votes for ${label}`,
             state.with(at, { supports, votes: votes | (1 << choice) }),
           ];
       }
     }
   }
 
-  problemOf(state: State): Explored['problem'] {
+  problemOf(state: State): ExploreResult['problem'] {
     const decided = this.#choices.filter((choice) => this.#hasQuorum(state, 'votes', choice));
     if (new Set(decided.map(baseOf)).size > 1) return 'fork';
-    const canGoOn = (base: number): boolean =>
+    const canProgress = (base: number): boolean =>
       state.filter((member) => this.#isFree(state, member, base)).length >= this.#quorum;
-    return canGoOn(0) || canGoOn(1) ? undefined : 'deadlock';
+    return canProgress(0) || canProgress(1) ? undefined : 'deadlock';
   }
 
   #hasQuorum(state: State, kind: keyof Member, choice: number): boolean {
@@ -96,30 +96,30 @@ class Voting {
   #maySupport(state: State, member: Member, choice: number): boolean {
     if (!this.#rules.needsSupport || has(member.supports, choice)) return false;
     const minRound =
-      roundOf(lastOf(member.supports | member.votes)) + Number(this.#rules.supportsOnce);
+      roundOf(highestChoice(member.supports | member.votes)) + Number(this.#rules.supportsOnce);
     return roundOf(choice) >= minRound && this.#isFree(state, member, baseOf(choice));
   }
 
   #mayVote(state: State, member: Member, choice: number): boolean {
     const { needsSupport, votesInOrder } = this.#rules;
-    if (roundOf(choice) <= roundOf(lastOf(member.votes))) return false;
-    if (votesInOrder && roundOf(choice) < roundOf(lastOf(member.supports))) return false;
+    if (roundOf(choice) <= roundOf(highestChoice(member.votes))) return false;
+    if (votesInOrder && roundOf(choice) < roundOf(highestChoice(member.supports))) return false;
     if (needsSupport) return this.#hasQuorum(state, 'supports', choice);
     return this.#isFree(state, member, baseOf(choice));
   }
 
   /** True if the member's last vote does not keep it from this base. */
   #isFree(state: State, member: Member, base: number): boolean {
-    const voted = lastOf(member.votes);
+    const voted = highestChoice(member.votes);
     const { unlocks } = this.#rules;
     if (voted < 0 || baseOf(voted) === base || unlocks === 'always') return true;
     if (unlocks === 'once beaten') return this.#seemsBeaten(state, voted);
     const after = unlocks === 'on later support' ? roundOf(voted) : -1;
-    const frees = (choice: number): boolean =>
+    const releasesLock = (choice: number): boolean =>
       baseOf(choice) === base &&
       roundOf(choice) > after &&
       this.#hasQuorum(state, 'supports', choice);
-    return unlocks !== 'never' && this.#choices.some(frees);
+    return unlocks !== 'never' && this.#choices.some(releasesLock);
   }
 
   /**
@@ -128,7 +128,7 @@ class Voting {
    */
   #seemsBeaten(state: State, choice: number): boolean {
     const possible = state.filter(
-      ({ votes }) => has(votes, choice) || roundOf(lastOf(votes)) < roundOf(choice),
+      ({ votes }) => has(votes, choice) || roundOf(highestChoice(votes)) < roundOf(choice),
     );
     return possible.length < this.#quorum;
   }
@@ -138,21 +138,21 @@ class Voting {
 export function exploreVoting(
   rules: VotingRules,
   { voters, rounds }: { readonly voters: number; readonly rounds: number },
-  kinds: readonly Explored['problem'][] = ['fork', 'deadlock'],
-): Explored {
+  kinds: readonly ExploreResult['problem'][] = ['fork', 'deadlock'],
+): ExploreResult {
   const voting = new Voting(rules, voters, rounds);
   const first: State = Array.from({ length: voters - 1 }, () => ({ supports: 0, votes: 0 }));
   const keyOf = (state: State): string =>
     String.fromCharCode(...state.map(({ supports, votes }) => (supports << 8) | votes).sort());
   const seen = new Set([keyOf(first)]);
-  const open = [{ state: first, trace: [] as readonly string[] }];
-  for (const { state, trace } of open) {
+  const queue = [{ state: first, trace: [] as readonly string[] }];
+  for (const { state, trace } of queue) {
     const problem = voting.problemOf(state);
     if (problem !== undefined && kinds.includes(problem))
       return { states: seen.size, problem, trace };
     for (const [step, next] of voting.next(state)) {
       const key = keyOf(next);
-      if (!seen.has(key)) open.push({ state: next, trace: [...trace, step] });
+      if (!seen.has(key)) queue.push({ state: next, trace: [...trace, step] });
       seen.add(key);
     }
   }

@@ -25,12 +25,12 @@ export const witnessRules: WitnessRules = {
 export type ByzantineRole = 'founder' | 'sponsor';
 
 const honest = ['a', 'b', 'c', 'joined'];
-const ownKeys = ['key1', 'key2'];
-const members = ['founder', 'sponsor', ...honest, ...ownKeys];
+const sybilKeys = ['key1', 'key2'];
+const members = ['founder', 'sponsor', ...honest, ...sybilKeys];
 const guardiansQuorum = 3;
 
 /** What one node sees. Without `guardians` it is joining. */
-interface Position {
+interface NodeScenario {
   readonly node: string;
   readonly guardians?: readonly string[];
   readonly connected: readonly string[];
@@ -42,7 +42,7 @@ function subsets(all: readonly string[]): readonly (readonly string[])[] {
   );
 }
 
-function* positionsOf(node: string): Generator<Position> {
+function* enumerateScenarios(node: string): Generator<NodeScenario> {
   const others = subsets(members.filter((member) => member !== node));
   for (const connected of others) {
     yield { node, connected };
@@ -51,7 +51,7 @@ function* positionsOf(node: string): Generator<Position> {
   }
 }
 
-class Deception {
+class ForgedCheckpointModel {
   readonly #rules: WitnessRules;
   readonly #liar: ByzantineRole;
   readonly #signers: readonly string[];
@@ -61,11 +61,11 @@ class Deception {
   constructor(rules: WitnessRules, byzantine: ByzantineRole) {
     this.#rules = rules;
     this.#liar = byzantine;
-    this.#signers = [byzantine, ...ownKeys];
+    this.#signers = [byzantine, ...sybilKeys];
     this.having = new Set(this.#signers);
   }
 
-  takes({ node, guardians, connected }: Position): boolean {
+  takes({ node, guardians, connected }: NodeScenario): boolean {
     const { leastWitnesses, guardiansObject, confirming, joiningTrusts } = this.#rules;
     const reporting = connected.filter((member) => this.having.has(member));
     if (reporting.length === 0) return false;
@@ -80,7 +80,7 @@ class Deception {
   }
 
   /** The cases that the guarantees page lists. */
-  isKnownLimit({ node, guardians, connected }: Position): boolean {
+  isKnownLimit({ node, guardians, connected }: NodeScenario): boolean {
     if (guardians === undefined)
       return this.#liar === 'founder' || this.#sponsorOf(node) === this.#liar;
     if (guardians.filter((member) => this.having.has(member)).length >= guardiansQuorum)
@@ -96,7 +96,7 @@ class Deception {
   }
 
   #sponsorOf(member: string): string {
-    if (ownKeys.includes(member)) return this.#liar;
+    if (sybilKeys.includes(member)) return this.#liar;
     return member === 'joined' ? 'sponsor' : 'founder';
   }
 
@@ -114,16 +114,16 @@ class Deception {
 export function exploreWitnesses(
   rules: WitnessRules,
   byzantine: ByzantineRole,
-): { readonly positions: number; readonly deceived?: Position } {
-  const deception = new Deception(rules, byzantine);
+): { readonly positions: number; readonly deceived?: NodeScenario } {
+  const model = new ForgedCheckpointModel(rules, byzantine);
   let positions = 0;
   for (const isJoinedDeceived of [false, true]) {
-    if (isJoinedDeceived) deception.having.add('joined');
-    for (const node of members.filter((member) => !deception.having.has(member))) {
-      for (const position of positionsOf(node)) {
+    if (isJoinedDeceived) model.having.add('joined');
+    for (const node of members.filter((member) => !model.having.has(member))) {
+      for (const scenario of enumerateScenarios(node)) {
         positions += 1;
-        if (deception.takes(position) && !deception.isKnownLimit(position))
-          return { positions, deceived: position };
+        if (model.takes(scenario) && !model.isKnownLimit(scenario))
+          return { positions, deceived: scenario };
       }
     }
   }

@@ -83,9 +83,9 @@ const step: fc.Arbitrary<Step> = fc.record({
 });
 
 /** Records of one history in a random order: some twice, some never. */
-export const arrivals: fc.Arbitrary<readonly SignedRecord[]> = fc
+export const shuffledHistories: fc.Arbitrary<readonly SignedRecord[]> = fc
   .array(step, { minLength: 2, maxLength: 18, size: 'max' })
-  .map(play)
+  .map(buildHistory)
   .chain((records) =>
     fc.shuffledSubarray([...records, ...records.slice(0, 3)], { minLength: records.length - 1 }),
   );
@@ -102,17 +102,19 @@ function weighted<T extends string>(
 }
 
 /** Every record that the steps make. Later ones build on earlier ones, void or not. */
-function play(steps: readonly Step[]): readonly SignedRecord[] {
+function buildHistory(steps: readonly Step[]): readonly SignedRecord[] {
   const records: SignedRecord[] = [];
   for (const each of steps) {
     const known = [...options.roots, ...records.map((record) => record.body)];
-    records.push(written(each, each.lie === 'none' ? tops(records, known) : known));
+    records.push(
+      buildRecord(each, each.lie === 'none' ? undisputedRecords(records, known) : known),
+    );
   }
   return records;
 }
 
 /** The records that own something undisputed now; all when there is none. */
-function tops(
+function undisputedRecords(
   records: readonly SignedRecord[],
   known: readonly RecordBody[],
 ): readonly RecordBody[] {
@@ -122,7 +124,7 @@ function tops(
   return found.length > 0 ? found : known;
 }
 
-function written(step: Step, from: readonly RecordBody[]): SignedRecord {
+function buildRecord(step: Step, from: readonly RecordBody[]): SignedRecord {
   const { kind, lie, picks } = step;
   const first = from[(picks[0] as number) % from.length] as RecordBody;
   const own = from.filter((body) => body.owner === first.owner && body.pool === first.pool);
@@ -134,7 +136,7 @@ function written(step: Step, from: readonly RecordBody[]): SignedRecord {
   const body: RecordBody = {
     network,
     pool: first.pool,
-    prefix: part(around(predecessors), step),
+    prefix: subPrefix(commonPrefix(predecessors), step),
     version: lie === 'version' ? version + (step.offset < 4 ? -1 : 1) : version,
     owner: kind === 'coalesce' && lie !== 'predecessors' ? first.owner : owner,
     predecessors: [...new Set(predecessors.map(recordId))].sort(),
@@ -142,12 +144,12 @@ function written(step: Step, from: readonly RecordBody[]): SignedRecord {
   };
   const record = signRecord(fakeSigner(lie === 'writer' ? owner : first.owner), body);
   if (lie === 'certificate') return record;
-  const whose = owners.indexOf(lie === 'guardians' ? owner : first.owner);
-  return { ...record, certificate: Uint8Array.of(whose) };
+  const certifierIndex = owners.indexOf(lie === 'guardians' ? owner : first.owner);
+  return { ...record, certificate: Uint8Array.of(certifierIndex) };
 }
 
 /** The first body's prefix, widened over the others of its family. */
-function around(bodies: readonly RecordBody[]): Prefix {
+function commonPrefix(bodies: readonly RecordBody[]): Prefix {
   return bodies
     .map((body) => prefixOf(body.prefix))
     .reduce((whole, prefix) => {
@@ -160,10 +162,10 @@ function around(bodies: readonly RecordBody[]): Prefix {
 }
 
 /** All of a prefix, a half or a quarter. */
-function part(prefix: Prefix, { offset, length }: Step): Cidr {
+function subPrefix(prefix: Prefix, { offset, length }: Step): Cidr {
   const bits = bitsOf(prefix.family);
   const longer = Math.min(bits, prefix.length + length);
-  const place = (offset * 2 ** (bits - longer)) % 2 ** (bits - prefix.length);
-  const address = addressAt(prefix, place);
+  const addressOffset = (offset * 2 ** (bits - longer)) % 2 ** (bits - prefix.length);
+  const address = addressAt(prefix, addressOffset);
   return formatPrefix(enclosingPrefix(address ?? prefix, longer));
 }

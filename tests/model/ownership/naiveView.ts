@@ -20,7 +20,7 @@ import {
 import type { Ownership, ViewOptions } from '@hedgerow/core/ownership';
 
 /** A record of the set: its body, and all that was seen beside it. */
-interface Known {
+interface KnownRecord {
   readonly id: RecordId;
   readonly body: RecordBody;
   readonly prefix: Prefix;
@@ -30,7 +30,7 @@ interface Known {
 
 /** What holds at one address. */
 export interface AddressState {
-  readonly top: Known;
+  readonly top: KnownRecord;
   readonly disputed: boolean;
   /** Groups of records with one parent here, two or more each. */
   readonly forks: readonly (readonly RecordId[])[];
@@ -38,7 +38,7 @@ export interface AddressState {
 
 export class NaiveView {
   private readonly options: ViewOptions;
-  private readonly known = new Map<RecordId, Known>();
+  private readonly known = new Map<RecordId, KnownRecord>();
   private readonly roots = new Set<RecordId>();
   private readonly standings = new Map<RecordId, 'active' | 'pending' | 'void'>();
 
@@ -57,24 +57,24 @@ export class NaiveView {
   standing(id: RecordId): 'active' | 'pending' | 'void' | undefined {
     const known = this.known.get(id);
     if (known === undefined) return undefined;
-    const standing = this.standings.get(id) ?? this.judge(known);
-    this.standings.set(id, standing);
-    return standing;
+    const status = this.standings.get(id) ?? this.judge(known);
+    this.standings.set(id, status);
+    return status;
   }
 
   /** Undefined where nobody owns the address. */
   at(pool: string, address: Address): AddressState | undefined {
-    const here = [...this.known.values()].filter(
+    const covering = [...this.known.values()].filter(
       ({ id, body, prefix }) =>
         body.pool === pool && contains(prefix, address) && this.standing(id) === 'active',
     );
     const children = new Map<RecordId | undefined, RecordId[]>();
-    for (const record of here) {
+    for (const record of covering) {
       const parent = this.parent(record, address)?.id;
       children.set(parent, [...(children.get(parent) ?? []), record.id]);
     }
     const forks = [...children.values()].filter((group) => group.length > 1);
-    const top = here.sort(byRank)[0];
+    const top = covering.sort(byRank)[0];
     return top && { top, disputed: forks.length > 0, forks };
   }
 
@@ -98,7 +98,7 @@ export class NaiveView {
     return [...bases].flatMap(([pool, base]) => this.pieces(pool, base));
   }
 
-  private learn(body: RecordBody): Known {
+  private learn(body: RecordBody): KnownRecord {
     const id = recordId(body);
     const known = this.known.get(id) ?? {
       id,
@@ -110,12 +110,12 @@ export class NaiveView {
     return known;
   }
 
-  private parent(record: Known, address: Address): Known | undefined {
+  private parent(record: KnownRecord, address: Address): KnownRecord | undefined {
     const predecessors = record.body.predecessors.flatMap((id) => this.known.get(id) ?? []);
     return predecessors.filter(({ prefix }) => contains(prefix, address)).sort(byRank)[0];
   }
 
-  private judge(record: Known): 'active' | 'pending' | 'void' {
+  private judge(record: KnownRecord): 'active' | 'pending' | 'void' {
     const { kind, network, pool, predecessors } = record.body;
     if (this.roots.has(record.id)) return 'active';
     const certificate = kind === 'reclaim' || kind === 'take-back';
@@ -123,18 +123,18 @@ export class NaiveView {
     if (certificate && this.options.certified === undefined) return 'void';
     if (predecessors.length === 0) return 'void';
     if (!this.options.roots.some((root) => root.pool === pool)) return 'void';
-    const standings = predecessors.map((id) => this.standing(id));
-    if (standings.includes('void')) return 'void';
-    if (standings.includes(undefined)) return 'pending';
+    const statuses = predecessors.map((id) => this.standing(id));
+    if (statuses.includes('void')) return 'void';
+    if (statuses.includes(undefined)) return 'pending';
     if (this.breaksRule(record)) return 'void';
-    if (standings.includes('pending')) return 'pending';
+    if (statuses.includes('pending')) return 'pending';
     const donor = this.known.get(predecessors[0] as RecordId)?.body.owner as MemberId;
     return record.writers.has(donor) ? 'active' : 'pending';
   }
 
-  private breaksRule(record: Known): boolean {
+  private breaksRule(record: KnownRecord): boolean {
     const { kind, pool, owner, version } = record.body;
-    const bodies = record.body.predecessors.map((id) => (this.known.get(id) as Known).body);
+    const bodies = record.body.predecessors.map((id) => (this.known.get(id) as KnownRecord).body);
     const donors = new Set(bodies.map((body) => body.owner));
     return (
       donors.size !== 1 ||
@@ -155,6 +155,6 @@ export function addressesOf(prefix: Prefix): readonly Address[] {
 }
 
 /** Higher version first, then smaller id. */
-function byRank(a: Known, b: Known): number {
+function byRank(a: KnownRecord, b: KnownRecord): number {
   return b.body.version - a.body.version || (a.id < b.id ? -1 : 1);
 }

@@ -8,7 +8,7 @@ import {
 } from '@hedgerow/core/ownership';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { arrivals, bases, options, owners } from './histories.ts';
+import { bases, options, owners, shuffledHistories } from './histories.ts';
 import { addressesOf, NaiveView } from './naiveView.ts';
 
 /** Every address of every pool, with its name in messages. */
@@ -115,7 +115,7 @@ function expectProofs(naive: NaiveView, disputes: readonly Dispute[]): void {
 
 test('the ownership view and its reported changes match the reference model after each record', () => {
   fc.assert(
-    fc.property(arrivals, (arriving) => {
+    fc.property(shuffledHistories, (arriving) => {
       const view = createView(options);
       let before = new NaiveView(options, []);
       arriving.forEach((record, i) => {
@@ -146,7 +146,7 @@ function bytesOf(...sets: readonly (readonly SignedRecord[])[]): Uint8Array {
 test('the ownership view is byte-identical when records are reordered or repeated', () => {
   const keys = fc.infiniteStream(fc.nat());
   fc.assert(
-    fc.property(arrivals, keys, (arriving, key) => {
+    fc.property(shuffledHistories, keys, (arriving, key) => {
       const keyed = arriving.map((record) => ({ record, key: key.next().value as number }));
       const shuffled = keyed.sort((a, b) => a.key - b.key).map(({ record }) => record);
       expect(bytesOf(shuffled, arriving)).toEqual(bytesOf(arriving));
@@ -157,7 +157,7 @@ test('the ownership view is byte-identical when records are reordered or repeate
 
 test('the ownership view is the same whether certificates are verified late or at once', () => {
   fc.assert(
-    fc.property(arrivals, fc.nat(), fc.nat(), (arriving, one, other) => {
+    fc.property(shuffledHistories, fc.nat(), fc.nat(), (arriving, one, other) => {
       let trusted = 0;
       // The certificates of the first `trusted` owners can be verified.
       const certified = (record: SignedRecord) => {
@@ -183,7 +183,7 @@ test('the ownership view is the same whether certificates are verified late or a
 
 test('merging sets of ownership records is commutative, associative and idempotent', () => {
   fc.assert(
-    fc.property(arrivals, fc.nat(), fc.nat(), (arriving, a, b) => {
+    fc.property(shuffledHistories, fc.nat(), fc.nat(), (arriving, a, b) => {
       const x = arriving.slice(0, a % (arriving.length + 1));
       const y = arriving.slice(b % (arriving.length + 1));
       const z = arriving.filter((_, i) => i % 2 === 0);
@@ -197,7 +197,7 @@ test('merging sets of ownership records is commutative, associative and idempote
 
 test('the generated histories cover disputes, and every status of every kind of record', () => {
   const seen = new Set<string>();
-  for (const arriving of fc.sample(arrivals, { numRuns: 100, seed: 1 })) {
+  for (const arriving of fc.sample(shuffledHistories, { numRuns: 100, seed: 1 })) {
     const view = createView(options);
     for (const record of arriving) view.add(record);
     for (const { body } of arriving) seen.add(`${body.kind} ${view.status(recordId(body))}`);

@@ -2,7 +2,7 @@
 // once those are mapped onto each other.
 
 /** A table of texts with small numbers for them. */
-export class Texts {
+export class StringInterner {
   private readonly ids = new Map<string, number>();
   readonly all: string[] = [];
 
@@ -18,7 +18,7 @@ export class Texts {
 }
 
 /** Sorted lists of numbers, numbered. */
-export class Lists {
+export class ListInterner {
   private readonly ids = new Map<string, number>();
   private readonly all: (readonly number[])[] = [];
 
@@ -38,20 +38,20 @@ export class Lists {
   }
 }
 
-const same = (text: string): string => text;
+const identity = (text: string): string => text;
 
 /** One text for equal data. Lists of guardians, votes and names count as sets: the code under test ignores their order. */
-export function canon(value: unknown, rename: (text: string) => string = same): string {
+export function canonicalize(value: unknown, rename: (text: string) => string = identity): string {
   if (typeof value === 'string') return JSON.stringify(rename(value));
   if (value === undefined || value === null || typeof value !== 'object') return String(value);
   if (value instanceof Uint8Array) return `<${value.join(' ')}>`;
   if (Array.isArray(value)) {
-    const items = value.map((each) => canon(each, rename));
+    const items = value.map((each) => canonicalize(each, rename));
     return `[${isSet(value) ? items.sort() : items}]`;
   }
   const fields = Object.entries(value)
     .filter(([, field]) => field !== undefined)
-    .map(([key, field]) => `${rename(key)}:${canon(field, rename)}`);
+    .map(([key, field]) => `${rename(key)}:${canonicalize(field, rename)}`);
   return `{${fields.sort()}}`;
 }
 

@@ -2,7 +2,7 @@
 import * as real from '@hedgerow/core/register';
 
 /** What a model needs of the register folder. */
-export type Code = Pick<
+export type RegisterCode = Pick<
   typeof real,
   | 'acceptorStep'
   | 'bornRecord'
@@ -13,4 +13,4 @@ export type Code = Pick<
   | 'proposerStep'
 >;
 
-export const realCode: Code = real;
+export const realCode: RegisterCode = real;

@@ -1,8 +1,8 @@
 // The models that take longer than a test run should: node --conditions=hedgerow-source tests/model/register/deep.ts
 import { explore } from './explore.ts';
-import { deep } from './models.ts';
+import { largeModels } from './models.ts';
 
-for (const [name, model] of Object.entries(deep)) {
+for (const [name, model] of Object.entries(largeModels)) {
   const { states, depth, seconds, violation, isComplete, longest, trace } = explore(
     model,
     10_000_000,

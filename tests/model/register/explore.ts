@@ -9,7 +9,7 @@ import type { State } from './state.ts';
 import { Symmetry } from './symmetry.ts';
 
 /** What exploring a model came to. */
-export interface Explored {
+export interface ExploreResult {
   readonly states: number;
   readonly transitions: number;
   /** Steps from the start to the furthest state. */
@@ -25,23 +25,25 @@ export interface Explored {
 }
 
 /** Explores a model until nothing new, a violation, or `maxStates`. */
-export function explore(model: Model, maxStates = 2_000_000): Explored {
-  const began = performance.now();
+export function explore(model: Model, maxStates = 2_000_000): ExploreResult {
+  const startMs = performance.now();
   const moves = new Moves(model);
   const symmetry = new Symmetry(moves);
   /** States before any renaming, as a cheap first check. */
-  const met = new Set<string>();
+  const seenRaw = new Set<string>();
   const seen = new Set<string>();
   const parents: number[] = [-1];
   const choices: number[] = [0];
   let frontier: (readonly [State, number])[] = [[moves.start, 0]];
   let transitions = 0;
   let depth = 0;
-  const result = (found: Pick<Explored, 'trace' | 'isComplete' | 'violation'>): Explored => ({
+  const result = (
+    found: Pick<ExploreResult, 'trace' | 'isComplete' | 'violation'>,
+  ): ExploreResult => ({
     states: seen.size,
     transitions,
     depth,
-    seconds: (performance.now() - began) / 1000,
+    seconds: (performance.now() - startMs) / 1000,
     longest: moves.knowledge.all.reduce(
       (a, b) => (b.learned.length > a.length ? b.learned : a),
       '',
@@ -58,9 +60,9 @@ export function explore(model: Model, maxStates = 2_000_000): Explored {
           const path = [...pathTo(index, parents, choices), choice];
           return result({ violation, trace: moves.tell(path), isComplete: false });
         }
-        const plain = after.join(' ');
-        if (met.has(plain)) continue;
-        met.add(plain);
+        const rawKey = after.join(' ');
+        if (seenRaw.has(rawKey)) continue;
+        seenRaw.add(rawKey);
         const key = symmetry.key(after);
         if (seen.has(key)) continue;
         seen.add(key);

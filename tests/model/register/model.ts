@@ -14,8 +14,8 @@ import type {
   ProposerState,
   ProposerStep,
 } from '@hedgerow/core/register';
-import { canon, Texts } from './canon.ts';
-import type { Code } from './code.ts';
+import { canonicalize, StringInterner } from './canon.ts';
+import type { RegisterCode } from './code.ts';
 import { type Letter, toyRules } from './toy.ts';
 
 /** A goal as a script writes it: a letter is to be written, `read` reads, a set is a change of guardians. */
@@ -30,7 +30,7 @@ export interface Actor {
 }
 
 export interface Model {
-  readonly code: Code;
+  readonly code: RegisterCode;
   readonly set: GuardianSet;
   /** Stores that exist besides the first set. */
   readonly others?: readonly string[];
@@ -43,7 +43,7 @@ export interface Model {
   readonly isLossless?: boolean;
   /** One Byzantine member, and what it has sent to guardians from the start. */
   readonly liar?: string;
-  readonly lies?: readonly Post[];
+  readonly lies?: readonly ModelMessage[];
   /** A proposer can time out while it waits for guardians that may be down. */
   readonly isHasty?: boolean;
   /** Highest ballot counter; what needs more is not explored. */
@@ -53,20 +53,20 @@ export interface Model {
 }
 
 /** A guardian: what its disk has, by epoch. */
-export interface Keeper {
+export interface ModelAcceptor {
   readonly name: string;
   readonly records: readonly AcceptorRecord<string, Letter>[];
 }
 
 /** One start of a proposer. */
-export interface Life {
+export interface ModelProposer {
   readonly actor: number;
   readonly life: number;
   readonly done: number;
   readonly state: ProposerState<string, Letter>;
 }
 
-export interface Post {
+export interface ModelMessage {
   readonly from: string;
   readonly to: string;
   readonly body:
@@ -77,13 +77,13 @@ export interface Post {
 /** What one input made of one part. */
 export interface Reaction<T> {
   readonly part: T;
-  readonly posts: readonly Post[];
+  readonly posts: readonly ModelMessage[];
   readonly outcome?: ProposerOutcome<string>;
 }
 
 const owner = 'x';
 
-export function firstKeeper(model: Model, name: string): Keeper {
+export function initialAcceptor(model: Model, name: string): ModelAcceptor {
   const guardian = { member: name, store: 's' };
   if (!model.set.members.some(({ member }) => member === name)) return { name, records: [] };
   const cell = { version: 0, mark: '', value: '' };
@@ -93,49 +93,56 @@ export function firstKeeper(model: Model, name: string): Keeper {
   return { name, records: [{ ...initial, set: model.set, previous: model.set, accepted }] };
 }
 
-export function newLife(model: Model, actor: number, life: number): Life {
+export function startProposer(model: Model, actor: number, startIndex: number): ModelProposer {
   const { member, heard } = model.actors[actor] as Actor;
   const state = model.code.openProposer<string, Letter>(
     owner,
     member,
-    `n${life}`,
+    `n${startIndex}`,
     model.set,
-    heard?.[life] ?? 0,
+    heard?.[startIndex] ?? 0,
   );
-  return { actor, life, done: 0, state };
+  return { actor, life: startIndex, done: 0, state };
 }
 
 /** The proposer's next goal; undefined when its script is done. */
-export function nextGoal(model: Model, { actor, life, done }: Life): Goal<Letter> | undefined {
-  const written = model.actors[actor]?.lives[life]?.[done];
-  if (written === undefined) return undefined;
-  if (written === 'read') return { kind: 'read' };
-  if (typeof written === 'string') return { kind: 'write', changes: [{ letter: written }] };
-  return { kind: 'move', next: written };
+export function nextGoal(
+  model: Model,
+  { actor, life, done }: ModelProposer,
+): Goal<Letter> | undefined {
+  const scripted = model.actors[actor]?.lives[life]?.[done];
+  if (scripted === undefined) return undefined;
+  if (scripted === 'read') return { kind: 'read' };
+  if (typeof scripted === 'string') return { kind: 'write', changes: [{ letter: scripted }] };
+  return { kind: 'move', next: scripted };
 }
 
 /**
  * A message arrives at a guardian. The first reaction is the whole of it; the others are crashes between
  * two effects, where what had left was not yet durable. Correct code has none.
  */
-export function atKeeper(model: Model, keeper: Keeper, post: Post): readonly Reaction<Keeper>[] {
-  if (!('ask' in post.body)) return [];
-  const { ask } = post.body;
-  const index = keeper.records.findIndex(({ set }) => set.epoch === ask.epoch);
-  let record = keeper.records[index];
+export function deliverToAcceptor(
+  model: Model,
+  acceptor: ModelAcceptor,
+  message: ModelMessage,
+): readonly Reaction<ModelAcceptor>[] {
+  if (!('ask' in message.body)) return [];
+  const { ask } = message.body;
+  const index = acceptor.records.findIndex(({ set }) => set.epoch === ask.epoch);
+  let record = acceptor.records[index];
   if (record === undefined) {
     if (ask.type !== 'enlist') return [];
-    const guardian = { member: keeper.name, store: 's' };
+    const guardian = { member: acceptor.name, store: 's' };
     record = model.code.enlistedRecord<string, Letter>(owner, guardian, ask.set, ask.previous);
   }
-  const run = runAcceptor(model.code, record, post.from, ask);
+  const run = runAcceptor(model.code, record, message.from, ask);
   return run.map(({ durable, answers }) => ({
-    part: { ...keeper, records: replaced(keeper.records, durable) },
-    posts: answers.map((each) => ({ from: keeper.name, ...each })),
+    part: { ...acceptor, records: replaceRecord(acceptor.records, durable) },
+    posts: answers.map((each) => ({ from: acceptor.name, ...each })),
   }));
 }
 
-function replaced(
+function replaceRecord(
   records: readonly AcceptorRecord<string, Letter>[],
   record: AcceptorRecord<string, Letter>,
 ): readonly AcceptorRecord<string, Letter>[] {
@@ -145,11 +152,11 @@ function replaced(
 
 interface Run {
   readonly durable: AcceptorRecord<string, Letter>;
-  readonly answers: readonly { readonly to: string; readonly body: Post['body'] }[];
+  readonly answers: readonly { readonly to: string; readonly body: ModelMessage['body'] }[];
 }
 
 function runAcceptor(
-  code: Code,
+  code: RegisterCode,
   record: AcceptorRecord<string, Letter>,
   from: string,
   ask: Ask<string, Letter>,
@@ -164,16 +171,16 @@ function runAcceptor(
   });
   for (;;) {
     let storing: AcceptorRecord<string, Letter> | undefined;
-    let early = 0;
+    let sentCount = 0;
     for (const effect of step.effects) {
       if (effect.type === 'persist') storing = effect.record;
       else {
         answers.push({ to: effect.to, body: { answer: effect.message } });
-        early += 1;
+        sentCount += 1;
       }
     }
     if (storing === undefined) break;
-    if (early > 0) crashes.push({ durable, answers: [...answers] });
+    if (sentCount > 0) crashes.push({ durable, answers: [...answers] });
     durable = storing;
     step = code.acceptorStep(toyRules, step.state, { type: 'persisted' });
   }
@@ -181,57 +188,65 @@ function runAcceptor(
 }
 
 /** An answer arrives at a proposer. Without a message, the proposer times out. */
-export function atLife(model: Model, life: Life, post: Post | undefined): Reaction<Life> {
+export function deliverToProposer(
+  model: Model,
+  proposer: ModelProposer,
+  message: ModelMessage | undefined,
+): Reaction<ModelProposer> {
   const input =
-    post === undefined
+    message === undefined
       ? { type: 'timeout' as const }
-      : { type: 'answer' as const, from: post.from, answer: answerOf(post) };
-  return reaction(model, life, model.code.proposerStep(toyRules, life.state, input));
+      : { type: 'answer' as const, from: message.from, answer: answerOf(message) };
+  return reaction(model, proposer, model.code.proposerStep(toyRules, proposer.state, input));
 }
 
-function answerOf(post: Post): Answer<string, Letter> {
-  if (!('answer' in post.body)) throw new Error('an ask arrived at a proposer');
-  return post.body.answer;
+function answerOf(message: ModelMessage): Answer<string, Letter> {
+  if (!('answer' in message.body)) throw new Error('an ask arrived at a proposer');
+  return message.body.answer;
 }
 
 /** A proposer begins its next goal. */
-export function begin(model: Model, life: Life, goal: Goal<Letter>): Reaction<Life> {
-  const { current } = life.state;
-  const { member } = model.actors[life.actor] as Actor;
+export function beginGoal(
+  model: Model,
+  proposer: ModelProposer,
+  goal: Goal<Letter>,
+): Reaction<ModelProposer> {
+  const { current } = proposer.state;
+  const { member } = model.actors[proposer.actor] as Actor;
   const isCas = goal.kind === 'write' && member === owner && current !== undefined;
-  const whole = isCas ? { ...goal, base: current.digest } : goal;
-  const step = model.code.propose(toyRules, life.state, whole);
-  return reaction(model, { ...life, done: life.done + 1 }, step);
+  const fullGoal = isCas ? { ...goal, base: current.digest } : goal;
+  const step = model.code.propose(toyRules, proposer.state, fullGoal);
+  return reaction(model, { ...proposer, done: proposer.done + 1 }, step);
 }
 
 function reaction(
   model: Model,
-  life: Life,
+  proposer: ModelProposer,
   { state, effects, outcome }: ProposerStep<string, Letter>,
-): Reaction<Life> {
+): Reaction<ModelProposer> {
   const { member } = state;
   const posts = effects.map(({ to, message }) => ({ from: member, to, body: { ask: message } }));
-  const part = { ...life, state };
+  const part = { ...proposer, state };
   if (outcome === undefined) return { part, posts };
-  return { part: isRetired(model, part) ? retired(model, part) : part, posts, outcome };
+  return { part: isFinished(model, part) ? resetState(model, part) : part, posts, outcome };
 }
 
-function isRetired(model: Model, life: Life): boolean {
-  return life.state.goal === undefined && nextGoal(model, life) === undefined;
+function isFinished(model: Model, proposer: ModelProposer): boolean {
+  return proposer.state.goal === undefined && nextGoal(model, proposer) === undefined;
 }
 
 /** What a proposer with nothing left to do remembers is no difference between two states. */
-function retired(model: Model, life: Life): Life {
-  return { ...life, state: newLife(model, life.actor, life.life).state };
+function resetState(model: Model, proposer: ModelProposer): ModelProposer {
+  return { ...proposer, state: startProposer(model, proposer.actor, proposer.life).state };
 }
 
 /** Parts with numbers, and their texts under renamed guardians. */
-export class Parts<T> {
-  private readonly texts = new Texts();
+export class Interner<T> {
+  private readonly texts = new StringInterner();
   readonly all: T[] = [];
 
   id(part: T): number {
-    const id = this.texts.id(canon(part));
+    const id = this.texts.id(canonicalize(part));
     if (id === this.all.length) this.all.push(part);
     return id;
   }

@@ -1,32 +1,32 @@
 // All that can happen next in a state, and what the checkers say to it.
-import { Lists } from './canon.ts';
+import { ListInterner } from './canon.ts';
 import { checkOutcome, type Knowledge } from './checks.ts';
 import {
-  firstKeeper,
-  type Keeper,
-  type Life,
+  Interner,
+  initialAcceptor,
   type Model,
-  newLife,
+  type ModelAcceptor,
+  type ModelMessage,
+  type ModelProposer,
   nextGoal,
-  Parts,
-  type Post,
+  startProposer,
 } from './model.ts';
-import { type Reacted, Reactions } from './reactions.ts';
-import { isImpatient, isSpent, type Move, type Places, type State } from './state.ts';
+import { type InternedReaction, Reactions } from './reactions.ts';
+import { canTimeOut, isObsolete, type Move, type State, type StateLayout } from './state.ts';
 import { describeGoal, describeOutcome, describePost } from './story.ts';
 
 export class Moves {
   readonly model: Model;
   readonly names: readonly string[];
-  readonly places: Places;
+  readonly places: StateLayout;
   readonly start: State;
   readonly reactions: Reactions;
-  readonly keepers: Parts<Keeper>;
-  readonly lives: Parts<Life>;
-  readonly posts: Parts<Post>;
+  readonly keepers: Interner<ModelAcceptor>;
+  readonly lives: Interner<ModelProposer>;
+  readonly posts: Interner<ModelMessage>;
   /** Sets of messages, as sorted lists of their numbers. */
-  readonly networks: Lists = new Lists();
-  readonly knowledge: Parts<Knowledge> = new Parts();
+  readonly networks: ListInterner = new ListInterner();
+  readonly knowledge: Interner<Knowledge> = new Interner();
   private readonly births: readonly number[];
 
   constructor(model: Model) {
@@ -47,13 +47,15 @@ export class Moves {
       reseeds: network + 2,
       knowledge: network + 3,
     };
-    this.births = this.names.map((name) => this.keepers.id(firstKeeper(model, name)));
+    this.births = this.names.map((name) => this.keepers.id(initialAcceptor(model, name)));
     const expected = model.actors.map(() => '');
     this.start = [
       ...this.births,
-      ...model.actors.map((_, actor) => this.lives.id(newLife(model, actor, 0))),
+      ...model.actors.map((_, actor) => this.lives.id(startProposer(model, actor, 0))),
       ...this.names.map(() => 0),
-      this.networks.id((model.lies ?? []).map((post) => this.posts.id(post)).sort((a, b) => a - b)),
+      this.networks.id(
+        (model.lies ?? []).map((message) => this.posts.id(message)).sort((a, b) => a - b),
+      ),
       model.rollbacks ?? 0,
       model.reseeds ?? 0,
       this.knowledge.id({ learned: '', expected, denied: '' }),
@@ -63,14 +65,14 @@ export class Moves {
   /** Everything that can happen in a state. */
   from(state: State): readonly Move[] {
     const moves: Move[] = [];
-    for (const post of this.networks.of(state[this.places.network] as number)) {
-      this.deliver(state, post, moves);
+    for (const message of this.networks.of(state[this.places.network] as number)) {
+      this.deliver(state, message, moves);
     }
     for (let actor = 0; actor < this.model.actors.length; actor += 1) {
       this.act(state, actor, moves);
     }
-    for (let keeper = 0; keeper < this.names.length; keeper += 1) {
-      this.fault(state, keeper, moves);
+    for (let acceptor = 0; acceptor < this.names.length; acceptor += 1) {
+      this.fault(state, acceptor, moves);
     }
     return moves;
   }
@@ -79,29 +81,30 @@ export class Moves {
    * A request arrives at a guardian. Its answer is lost, or arrives at once: a late answer changes nothing but
    * when its proposer goes on, and what that sends can be late instead.
    */
-  private deliver(state: State, postId: number, moves: Move[]): void {
-    const post = this.posts.of(postId);
-    const keeper = this.names.indexOf(post.to);
-    const before = state[keeper] as number;
-    for (const { part, posts } of this.reactions.atKeeper(before, postId)) {
-      const storedStates = this.kept(state, keeper, part);
+  private deliver(state: State, messageId: number, moves: Move[]): void {
+    const message = this.posts.of(messageId);
+    const acceptor = this.names.indexOf(message.to);
+    const before = state[acceptor] as number;
+    for (const { part, posts } of this.reactions.atKeeper(before, messageId)) {
+      const storedStates = this.kept(state, acceptor, part);
       if (part !== before && this.model.isLossless !== true) {
-        const what = (): string => `${describePost(post)}; the answer is lost`;
+        const what = (): string => `${describePost(message)}; the answer is lost`;
         for (const each of storedStates) moves.push({ state: this.settled(each, []), what });
       }
-      if (part !== before && this.actorOf(post.from) < 0) {
+      if (part !== before && this.actorOf(message.from) < 0) {
         // The sender only forges messages, and waits for no answer.
         for (const each of storedStates) {
-          moves.push({ state: this.settled(each, []), what: () => describePost(post) });
+          moves.push({ state: this.settled(each, []), what: () => describePost(message) });
         }
       }
       for (const answer of posts) {
-        const what = (): string => `${describePost(post)}\n${describePost(this.posts.of(answer))}`;
+        const what = (): string =>
+          `${describePost(message)}\n${describePost(this.posts.of(answer))}`;
         const actor = this.actorOf(this.posts.of(answer).to);
         if (actor < 0) continue;
-        const life = state[this.places.lives + actor] as number;
-        for (const reaction of this.reactions.atLife(life, answer)) {
-          if (reaction.part === life && reaction.posts.length === 0) continue;
+        const proposer = state[this.places.lives + actor] as number;
+        for (const reaction of this.reactions.atLife(proposer, answer)) {
+          if (reaction.part === proposer && reaction.posts.length === 0) continue;
           for (const each of storedStates) this.live(each, actor, reaction, what, moves);
         }
       }
@@ -109,13 +112,13 @@ export class Moves {
   }
 
   /** The guardian's new state on disk; perhaps with the old one kept for a rollback. */
-  private kept(state: State, keeper: number, part: number): readonly State[] {
+  private kept(state: State, acceptor: number, part: number): readonly State[] {
     const { saved, rollbacks } = this.places;
-    const before = state[keeper] as number;
-    const after = state.with(keeper, part);
+    const before = state[acceptor] as number;
+    const after = state.with(acceptor, part);
     const left = state[rollbacks] as number;
-    if (part === before || left === 0 || state[saved + keeper] !== 0) return [after];
-    return [after, after.with(saved + keeper, before + 1).with(rollbacks, left - 1)];
+    if (part === before || left === 0 || state[saved + acceptor] !== 0) return [after];
+    return [after, after.with(saved + acceptor, before + 1).with(rollbacks, left - 1)];
   }
 
   private actorOf(member: string): number {
@@ -124,12 +127,12 @@ export class Moves {
 
   /** A proposer turns to its next goal, or crashes and starts again. */
   private act(state: State, actor: number, moves: Move[]): void {
-    const place = this.places.lives + actor;
-    const id = state[place] as number;
-    const life = this.lives.of(id);
+    const index = this.places.lives + actor;
+    const id = state[index] as number;
+    const proposer = this.lives.of(id);
     const { member, lives } = this.model.actors[actor] as Model['actors'][number];
-    const goal = nextGoal(this.model, life);
-    if (life.state.goal === undefined && goal !== undefined) {
+    const goal = nextGoal(this.model, proposer);
+    if (proposer.state.goal === undefined && goal !== undefined) {
       const knowledge = this.knowledge.of(state[this.places.knowledge] as number);
       const expected = knowledge.expected.with(actor, knowledge.learned);
       const changed = this.knowledge.id({ ...knowledge, expected });
@@ -139,31 +142,31 @@ export class Moves {
         this.live(ready, actor, each, what, moves);
       }
     }
-    if (isImpatient(life, this.model) && life.state.tries < (this.model.tries ?? 1)) {
+    if (canTimeOut(proposer, this.model) && proposer.state.tries < (this.model.tries ?? 1)) {
       const what = (): string => `${member} has waited long enough`;
       for (const each of this.reactions.timeout(id)) {
         this.live(state, actor, each, what, moves);
       }
     }
-    if (life.life + 1 < lives.length) {
-      const fresh = this.lives.id(newLife(this.model, actor, life.life + 1));
-      const after = this.settled(state.with(place, fresh), []);
+    if (proposer.life + 1 < lives.length) {
+      const fresh = this.lives.id(startProposer(this.model, actor, proposer.life + 1));
+      const after = this.settled(state.with(index, fresh), []);
       moves.push({ state: after, what: () => `${member} crashes and restarts` });
     }
   }
 
-  private fault(state: State, keeper: number, moves: Move[]): void {
-    const name = this.names[keeper] as string;
+  private fault(state: State, acceptor: number, moves: Move[]): void {
+    const name = this.names[acceptor] as string;
     const { saved, reseeds } = this.places;
-    const old = state[saved + keeper] as number;
-    if (old > 0 && old - 1 !== state[keeper]) {
-      const after = this.settled(state.with(keeper, old - 1).with(saved + keeper, 0), []);
+    const old = state[saved + acceptor] as number;
+    if (old > 0 && old - 1 !== state[acceptor]) {
+      const after = this.settled(state.with(acceptor, old - 1).with(saved + acceptor, 0), []);
       moves.push({ state: after, what: () => `${name} is rolled back, and does not notice` });
     }
-    const initial = this.births[keeper] as number;
-    if ((state[reseeds] as number) > 0 && state[keeper] !== initial) {
+    const initial = this.births[acceptor] as number;
+    if ((state[reseeds] as number) > 0 && state[acceptor] !== initial) {
       const left = (state[reseeds] as number) - 1;
-      const after = this.settled(state.with(keeper, initial).with(reseeds, left), []);
+      const after = this.settled(state.with(acceptor, initial).with(reseeds, left), []);
       moves.push({ state: after, what: () => `${name} loses its disk and is seeded again` });
     }
   }
@@ -171,24 +174,25 @@ export class Moves {
   private live(
     state: State,
     actor: number,
-    { part, posts, outcome }: Reacted,
+    { part, posts, outcome }: InternedReaction,
     describe: () => string,
     moves: Move[],
   ): void {
-    const life = this.lives.of(part);
-    if (life.state.highest > this.model.counters) return;
+    const proposer = this.lives.of(part);
+    if (proposer.state.highest > this.model.counters) return;
     const changed = state.with(this.places.lives + actor, part);
-    if (outcome === undefined || life.state.member === this.model.liar) {
+    if (outcome === undefined || proposer.state.member === this.model.liar) {
       moves.push({ state: this.settled(changed, posts), what: describe });
       return;
     }
     const knowledge = this.knowledge.of(state[this.places.knowledge] as number);
-    const checked = checkOutcome(this.model, knowledge, life, outcome);
+    const checked = checkOutcome(this.model, knowledge, proposer, outcome);
     const after = this.settled(
       changed.with(this.places.knowledge, this.knowledge.id(checked.knowledge)),
       posts,
     );
-    const what = (): string => `${describe()}\n${life.state.member} ${describeOutcome(outcome)}`;
+    const what = (): string =>
+      `${describe()}\n${proposer.state.member} ${describeOutcome(outcome)}`;
     const { violation } = checked;
     moves.push(
       violation === undefined ? { state: after, what } : { state: after, what, violation },
@@ -200,7 +204,7 @@ export class Moves {
     const { network } = this.places;
     const before = this.networks.of(state[network] as number);
     const all = posts.length === 0 ? before : [...new Set([...before, ...posts])];
-    const alive = all.filter((post) => this.isLive(state, post)).sort((a, b) => a - b);
+    const alive = all.filter((message) => this.isLive(state, message)).sort((a, b) => a - b);
     return state.with(network, this.networks.id(alive));
   }
 
@@ -208,25 +212,25 @@ export class Moves {
    * A request is kept while it can change its guardian, now or later, or the answer can change the proposer. An
    * answer that changes nothing when it comes never will: its round is over, or has counted it.
    */
-  private isLive(state: State, postId: number): boolean {
-    const post = this.posts.of(postId);
-    const keeper = this.names.indexOf(post.to);
-    if (!('ask' in post.body)) return false;
-    if (state[this.places.saved + keeper] !== 0 || state[this.places.reseeds] !== 0) return true;
-    const before = state[keeper] as number;
-    if (!isSpent(this.keepers.of(before), post.body.ask)) return true;
-    const actor = this.actorOf(post.from);
-    const life = state[this.places.lives + actor] as number;
+  private isLive(state: State, messageId: number): boolean {
+    const message = this.posts.of(messageId);
+    const acceptor = this.names.indexOf(message.to);
+    if (!('ask' in message.body)) return false;
+    if (state[this.places.saved + acceptor] !== 0 || state[this.places.reseeds] !== 0) return true;
+    const before = state[acceptor] as number;
+    if (!isObsolete(this.keepers.of(before), message.body.ask)) return true;
+    const actor = this.actorOf(message.from);
+    const proposer = state[this.places.lives + actor] as number;
     return this.reactions
-      .atKeeper(before, postId)
+      .atKeeper(before, messageId)
       .some(
         ({ part, posts }) =>
           part !== before ||
           (actor >= 0 &&
             posts.some((answer) =>
               this.reactions
-                .atLife(life, answer)
-                .some((each) => each.part !== life || each.posts.length > 0),
+                .atLife(proposer, answer)
+                .some((each) => each.part !== proposer || each.posts.length > 0),
             )),
       );
   }

@@ -1,6 +1,6 @@
 // Faults that are patched into a copy of the register code, each with a model in which it must show.
 
-import { proposalsOf } from './lies.ts';
+import { forgedProposals } from './lies.ts';
 import type { Model } from './model.ts';
 import { guardians } from './models.ts';
 
@@ -14,19 +14,22 @@ export interface Mutant {
 const owner = (...lives: Model['actors'][number]['lives']) => ({ member: 'x', lives });
 const heir = { member: 'h', lives: [['H']] };
 /** Its ballots come after those of `x` at equal counters. */
-const late = { member: 'z', lives: [['H']] };
-const two = { set: guardians(3), counters: 2, actors: [owner(['a']), heir] };
-const three = { ...two, counters: 3 };
-const standing = { ...two, actors: [owner(['a', 'b']), heir] };
-const restart = { ...two, actors: [owner(['a'], ['b'])] };
-const reader = { ...two, actors: [owner(['a']), { member: 'k', lives: [['read', 'read']] }] };
-const moving = {
+const lateHeir = { member: 'z', lives: [['H']] };
+const twoBallots = { set: guardians(3), counters: 2, actors: [owner(['a']), heir] };
+const threeBallots = { ...twoBallots, counters: 3 };
+const twoWrites = { ...twoBallots, actors: [owner(['a', 'b']), heir] };
+const restart = { ...twoBallots, actors: [owner(['a'], ['b'])] };
+const reader = {
+  ...twoBallots,
+  actors: [owner(['a']), { member: 'k', lives: [['read', 'read']] }],
+};
+const reconfiguration = {
   set: guardians(3),
   others: ['g4', 'g5'],
   counters: 2,
   actors: [owner(['a']), { member: 'm', lives: [[guardians(3, 2, 3), 'M']] }],
 };
-const grown = {
+const oneToThreeGuardians = {
   set: guardians(1),
   others: ['g2', 'g3'],
   counters: 6,
@@ -34,8 +37,8 @@ const grown = {
   actors: [owner([guardians(3, 2), 'a'], ['read'])],
 };
 
-const carried = {
-  ...grown,
+const growthWithHeir = {
+  ...oneToThreeGuardians,
   counters: 8,
   actors: [owner([guardians(3, 2), 'a']), { member: 'g2', lives: [['H']], heard: [4] }],
 };
@@ -46,7 +49,7 @@ export const mutants: readonly Mutant[] = [
     edits: [
       ['judge.ts', 'record: order === 0 ? record : { ...record, promised: ballot },', 'record,'],
     ],
-    model: three,
+    model: threeBallots,
   },
   {
     name: 'take a guardian’s proposal without what it was read from',
@@ -60,7 +63,7 @@ export const mutants: readonly Mutant[] = [
     model: {
       set: guardians(4),
       liar: 'g1',
-      lies: proposalsOf('g1', guardians(4)).slice(-4, -3),
+      lies: forgedProposals('g1', guardians(4)).slice(-4, -3),
       counters: 5,
       isLossless: true,
       actors: [owner(['a']), { member: 'g2', lives: [['read']], heard: [4] }],
@@ -75,12 +78,12 @@ export const mutants: readonly Mutant[] = [
         'if (Math.random() > 2) return',
       ],
     ],
-    model: two,
+    model: twoBallots,
   },
   {
     name: 'forget that the next ballot is promised too',
     edits: [['judge.ts', 'promised: nextBallot(ballot), accepted', 'promised: ballot, accepted']],
-    model: standing,
+    model: twoWrites,
   },
   {
     name: 'reuse a ballot after a restart',
@@ -102,7 +105,7 @@ export const mutants: readonly Mutant[] = [
         "state = { ...state, flight: { record, answers: [] } };\n      for (const each of answers) effects.push({ type: 'send', ...each });",
       ],
     ],
-    model: two,
+    model: twoBallots,
   },
   {
     name: 'count a guardian twice',
@@ -113,7 +116,7 @@ export const mutants: readonly Mutant[] = [
         'const key = guardianKey(guardian) + Object.keys(phase.votes).length;\n  if (phase.held',
       ],
     ],
-    model: two,
+    model: twoBallots,
   },
   {
     name: 'count a promise twice',
@@ -124,7 +127,7 @@ export const mutants: readonly Mutant[] = [
         "const key = guardianKey(guardian) + ('promises' in phase ? Object.keys(phase.promises).length : 0);\n  if (phase.kind !== 'preparing'",
       ],
     ],
-    model: two,
+    model: twoBallots,
   },
   {
     name: 'adopt the lowest accepted cell',
@@ -135,14 +138,14 @@ export const mutants: readonly Mutant[] = [
         'compareBallots(a.accepted.ballot, b.accepted.ballot)',
       ],
     ],
-    model: three,
+    model: threeBallots,
   },
   {
     name: 'decide with half of the guardians',
     edits: [
       ['quorum.ts', 'Math.floor(set.members.length / 2) + 1', 'Math.floor(set.members.length / 2)'],
     ],
-    model: two,
+    model: twoBallots,
   },
   {
     name: 'take one guardian’s word for decided',
@@ -158,7 +161,7 @@ export const mutants: readonly Mutant[] = [
   {
     name: 'call a write that others built upon a conflict',
     edits: [['decideFrom.ts', 'cell.mark === sent.mark', 'cell.mark === undefined']],
-    model: { ...two, counters: 4 },
+    model: { ...twoBallots, counters: 4 },
   },
   {
     name: 'write again on top of what may be one’s own write',
@@ -169,7 +172,7 @@ export const mutants: readonly Mutant[] = [
         '',
       ],
     ],
-    model: { ...two, counters: 4, actors: [owner(['a']), late] },
+    model: { ...twoBallots, counters: 4, actors: [owner(['a']), lateHeir] },
   },
   {
     name: 'answer a read from memory',
@@ -180,7 +183,7 @@ export const mutants: readonly Mutant[] = [
         "if (goal?.kind !== 'write') return finish(state, { kind: 'decided', value: current });",
       ],
     ],
-    model: { ...two, counters: 3, actors: [owner(['a', 'read']), heir] },
+    model: { ...twoBallots, counters: 3, actors: [owner(['a', 'read']), heir] },
   },
   {
     name: 'announce new guardians without a Stop',
@@ -201,7 +204,7 @@ export const mutants: readonly Mutant[] = [
         'if (sameSet(seed.from, from)) return true;',
       ],
     ],
-    model: moving,
+    model: reconfiguration,
   },
   {
     name: 'go on after a Stop',
@@ -213,12 +216,12 @@ export const mutants: readonly Mutant[] = [
       ],
       ['cell.ts', 'if (cell.next !== undefined) return undefined;', ''],
     ],
-    model: { ...moving, counters: 3, isLossless: true },
+    model: { ...reconfiguration, counters: 3, isLossless: true },
   },
   {
     name: 'let a second seed wipe what was accepted',
     edits: [['judge.ts', 'if (record.accepted !== undefined)', 'if (record.accepted === null)']],
-    model: grown,
+    model: oneToThreeGuardians,
   },
   {
     name: 'seed under the ballot of the Stop, and believe that',
@@ -234,6 +237,6 @@ export const mutants: readonly Mutant[] = [
         'const isSeed = sameBallot(ballot, seedBallot) || grounds === undefined;',
       ],
     ],
-    model: carried,
+    model: growthWithHeir,
   },
 ];

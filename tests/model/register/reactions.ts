@@ -1,35 +1,35 @@
 // What each part does with each input, worked out once by the real code and remembered as numbers.
 import type { Goal, ProposerOutcome } from '@hedgerow/core/register';
-import { falseAnswers, isUnauthorized, withTwins } from './lies.ts';
+import { falseAnswers, isUnauthorized, withEquivocation } from './lies.ts';
 import {
-  atKeeper,
-  atLife,
-  begin,
-  type Keeper,
-  type Life,
+  beginGoal,
+  deliverToAcceptor,
+  deliverToProposer,
+  Interner,
   type Model,
-  Parts,
-  type Post,
+  type ModelAcceptor,
+  type ModelMessage,
+  type ModelProposer,
   type Reaction,
 } from './model.ts';
 import type { Letter } from './toy.ts';
 
 /** A reaction in numbers. */
-export interface Reacted {
+export interface InternedReaction {
   readonly part: number;
   readonly posts: readonly number[];
   readonly outcome: ProposerOutcome<string> | undefined;
 }
 
-type Memo = Map<number, readonly Reacted[]>;
+type Memo = Map<number, readonly InternedReaction[]>;
 
 /** Messages are fewer than this in every model. */
-const maxPosts = 2 ** 20;
+const maxMessages = 2 ** 20;
 
 export class Reactions {
-  readonly keepers: Parts<Keeper> = new Parts();
-  readonly lives: Parts<Life> = new Parts();
-  readonly posts: Parts<Post> = new Parts();
+  readonly keepers: Interner<ModelAcceptor> = new Interner();
+  readonly lives: Interner<ModelProposer> = new Interner();
+  readonly posts: Interner<ModelMessage> = new Interner();
   private readonly model: Model;
   private readonly arrivals: Memo = new Map();
   private readonly hearings: Memo = new Map();
@@ -41,55 +41,64 @@ export class Reactions {
   }
 
   /** A message arrives at a guardian. */
-  atKeeper(id: number, post: number): readonly Reacted[] {
-    return this.react(this.arrivals, id * maxPosts + post, this.keepers, () =>
-      this.answers(this.keepers.of(id), this.posts.of(post)),
+  atKeeper(id: number, message: number): readonly InternedReaction[] {
+    return this.react(this.arrivals, id * maxMessages + message, this.keepers, () =>
+      this.answers(this.keepers.of(id), this.posts.of(message)),
     );
   }
 
   /** A message arrives at a proposer. */
-  atLife(id: number, post: number): readonly Reacted[] {
-    return this.react(this.hearings, id * maxPosts + post, this.lives, () => [
-      withTwins(this.model, atLife(this.model, this.lives.of(id), this.posts.of(post))),
+  atLife(id: number, message: number): readonly InternedReaction[] {
+    return this.react(this.hearings, id * maxMessages + message, this.lives, () => [
+      withEquivocation(
+        this.model,
+        deliverToProposer(this.model, this.lives.of(id), this.posts.of(message)),
+      ),
     ]);
   }
 
   /** A proposer turns to a goal. */
-  begin(id: number, goal: Goal<Letter>): readonly Reacted[] {
+  begin(id: number, goal: Goal<Letter>): readonly InternedReaction[] {
     return this.react(this.beginnings, id, this.lives, () => [
-      withTwins(this.model, begin(this.model, this.lives.of(id), goal)),
+      withEquivocation(this.model, beginGoal(this.model, this.lives.of(id), goal)),
     ]);
   }
 
   /** A proposer has waited long enough. */
-  timeout(id: number): readonly Reacted[] {
+  timeout(id: number): readonly InternedReaction[] {
     return this.react(this.timeouts, id, this.lives, () => [
-      withTwins(this.model, atLife(this.model, this.lives.of(id), undefined)),
+      withEquivocation(this.model, deliverToProposer(this.model, this.lives.of(id), undefined)),
     ]);
   }
 
-  private answers(keeper: Keeper, post: Post): readonly Reaction<Keeper>[] {
+  private answers(
+    acceptor: ModelAcceptor,
+    message: ModelMessage,
+  ): readonly Reaction<ModelAcceptor>[] {
     const { model } = this;
-    if (model.liar === undefined) return atKeeper(model, keeper, post);
-    if (isUnauthorized(keeper, post)) return [];
-    return [...atKeeper(model, keeper, post), ...falseAnswers(model, keeper, post)];
+    if (model.liar === undefined) return deliverToAcceptor(model, acceptor, message);
+    if (isUnauthorized(acceptor, message)) return [];
+    return [
+      ...deliverToAcceptor(model, acceptor, message),
+      ...falseAnswers(model, acceptor, message),
+    ];
   }
 
   private react<T>(
     memo: Memo,
     key: number,
-    parts: Parts<T>,
-    work: () => readonly Reaction<T>[],
-  ): readonly Reacted[] {
-    let known = memo.get(key);
-    if (known === undefined) {
-      known = work().map(({ part, posts, outcome }) => ({
+    parts: Interner<T>,
+    compute: () => readonly Reaction<T>[],
+  ): readonly InternedReaction[] {
+    let cached = memo.get(key);
+    if (cached === undefined) {
+      cached = compute().map(({ part, posts, outcome }) => ({
         part: parts.id(part),
-        posts: posts.map((post) => this.posts.id(post)),
+        posts: posts.map((message) => this.posts.id(message)),
         outcome,
       }));
-      memo.set(key, known);
+      memo.set(key, cached);
     }
-    return known;
+    return cached;
   }
 }

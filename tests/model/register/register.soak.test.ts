@@ -1,13 +1,13 @@
 // Model-checks the register code. Safe models are explored exhaustively, unsafe ones must yield a counterexample, and each mutant must be
 // detected.
 import { describe, expect, it } from 'vitest';
-import { type Explored, explore } from './explore.ts';
+import { type ExploreResult, explore } from './explore.ts';
 import type { Model } from './model.ts';
-import { byzantineModels, safe, unsafe } from './models.ts';
+import { byzantineModels, safeModels, unsafeModels } from './models.ts';
 import { mutants } from './mutants.ts';
 import { withMutant } from './withMutant.ts';
 
-function run(name: string, model: Model): Explored {
+function run(name: string, model: Model): ExploreResult {
   const found = explore(model);
   const { states, transitions, depth, seconds, violation, longest } = found;
   const rate = Math.round(states / seconds);
@@ -18,12 +18,12 @@ function run(name: string, model: Model): Explored {
   return found;
 }
 
-function tell({ trace }: Explored): void {
+function tell({ trace }: ExploreResult): void {
   console.log(trace.map((line) => `    ${line}`).join('\n'));
 }
 
 describe('a register under every order of events', () => {
-  it.each(Object.entries(safe))('never forks in the model "%s"', (name, model) => {
+  it.each(Object.entries(safeModels))('never forks in the model "%s"', (name, model) => {
     const found = run(name, model);
     expect(found.trace).toEqual([]);
     expect(found).toMatchObject({ isComplete: true });
@@ -42,7 +42,7 @@ describe('a register with one Byzantine member', () => {
 });
 
 describe('a register outside its fault model', () => {
-  it.each(Object.entries(unsafe))(
+  it.each(Object.entries(unsafeModels))(
     'forks or reads a stale value in the model "%s"',
     (name, model) => {
       const found = run(name, model);

@@ -6,7 +6,7 @@ import type { Model } from './model.ts';
 import { guardians } from './models.ts';
 import { Moves } from './moves.ts';
 import { mutants } from './mutants.ts';
-import { randomOf } from './randomOf.ts';
+import { seededRandom } from './randomOf.ts';
 import { withMutant } from './withMutant.ts';
 
 const busy = { code: realCode, counters: 60, tries: 5 };
@@ -64,7 +64,7 @@ const models: Readonly<Record<string, Model>> = {
 
 /** Runs one walk. Returns its violation and trace, or an empty list. */
 function walk(moves: Moves, seed: number, steps: number): readonly string[] {
-  const random = randomOf(seed);
+  const random = seededRandom(seed);
   const choices: number[] = [];
   let state = moves.start;
   for (let step = 0; step < steps; step += 1) {

@@ -1,13 +1,13 @@
 // What a state is made of, and what in it can never matter again.
 import { type Ask, compareBallots } from '@hedgerow/core/register';
-import type { Keeper, Life, Model } from './model.ts';
+import type { Model, ModelAcceptor, ModelProposer } from './model.ts';
 import type { Letter } from './toy.ts';
 
-/** Numbers of parts, by place: see `Places`. */
+/** Numbers of parts, by place: see `StateLayout`. */
 export type State = readonly number[];
 
 /** Where in a state the number of each part stands. */
-export interface Places {
+export interface StateLayout {
   readonly keepers: number;
   readonly lives: number;
   /** A guardian's older durable state that it may roll back to, plus one; 0 for none. */
@@ -25,8 +25,8 @@ export interface Move {
 }
 
 /** A timeout that repeats what was asked brings nothing new: every message is under way for ever. */
-export function isImpatient(
-  { state: { phase } }: Life,
+export function canTimeOut(
+  { state: { phase } }: ModelProposer,
   { isHasty }: Pick<Model, 'isHasty'>,
 ): boolean {
   if (isHasty && phase.kind === 'preparing') return true;
@@ -34,8 +34,8 @@ export function isImpatient(
 }
 
 /** True if the request can never change this guardian again, unless the guardian is rolled back. */
-export function isSpent(keeper: Keeper, request: Ask<string, Letter>): boolean {
-  const record = keeper.records.find(({ set }) => set.epoch === request.epoch);
+export function isObsolete(acceptor: ModelAcceptor, request: Ask<string, Letter>): boolean {
+  const record = acceptor.records.find(({ set }) => set.epoch === request.epoch);
   if (record === undefined) return false;
   if (request.type === 'enlist') return record.ready;
   if (record.accepted === undefined) return false;

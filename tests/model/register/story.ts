@@ -1,6 +1,6 @@
 // Steps of a trace in words.
 import type { Ballot, Goal, ProposerOutcome } from '@hedgerow/core/register';
-import type { Post } from './model.ts';
+import type { ModelMessage } from './model.ts';
 import type { Letter } from './toy.ts';
 
 /** `3x/n0`: counter, proposer, start. */
@@ -8,27 +8,27 @@ function ballotText({ counter, proposer, bootNonce }: Ballot): string {
   return counter === 0 ? 'seed' : `${counter}${proposer}/${bootNonce}`;
 }
 
-export function describePost({ from, to, body }: Post): string {
+export function describePost({ from, to, body }: ModelMessage): string {
   if ('ask' in body) {
     const { ask } = body;
-    const place = `${to} gets from ${from}:`;
-    if (ask.type === 'prepare') return `${place} prepare ${ballotText(ask.ballot)}`;
+    const prefix = `${to} gets from ${from}:`;
+    if (ask.type === 'prepare') return `${prefix} prepare ${ballotText(ask.ballot)}`;
     if (ask.type === 'accept') {
-      return `${place} accept ${ballotText(ask.ballot)} = ${ask.digest} (${ask.body.kind})`;
+      return `${prefix} accept ${ballotText(ask.ballot)} = ${ask.digest} (${ask.body.kind})`;
     }
-    return `${place} ${ask.type} for epoch ${ask.epoch}`;
+    return `${prefix} ${ask.type} for epoch ${ask.epoch}`;
   }
   const { answer } = body;
-  const place = `${to} hears from ${from}:`;
+  const prefix = `${to} hears from ${from}:`;
   switch (answer.type) {
     case 'promise':
-      return `${place} promise ${ballotText(answer.ballot)}, holds ${ballotText(answer.accepted.ballot)} = ${answer.accepted.digest}`;
+      return `${prefix} promise ${ballotText(answer.ballot)}, holds ${ballotText(answer.accepted.ballot)} = ${answer.accepted.digest}`;
     case 'accepted':
-      return `${place} accepted ${ballotText(answer.ballot)} = ${answer.digest}`;
+      return `${prefix} accepted ${ballotText(answer.ballot)} = ${answer.digest}`;
     case 'refused':
-      return `${place} no to ${answer.of} ${ballotText(answer.ballot)}, ${answer.because} ${ballotText(answer.promised)}`;
+      return `${prefix} no to ${answer.of} ${ballotText(answer.ballot)}, ${answer.because} ${ballotText(answer.promised)}`;
     default:
-      return `${place} ${answer.type} for epoch ${answer.epoch}`;
+      return `${prefix} ${answer.type} for epoch ${answer.epoch}`;
   }
 }
 

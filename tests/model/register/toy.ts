@@ -7,8 +7,8 @@ export interface Letter {
 }
 
 /** A valid signature, and a forged one. */
-export const genuine: Uint8Array = Uint8Array.of(1);
-export const forged: Uint8Array = Uint8Array.of(0);
+export const validSignature: Uint8Array = Uint8Array.of(1);
+export const forgedSignature: Uint8Array = Uint8Array.of(0);
 
 /** `|` stands for a change of guardians. */
 export const toyRules: Rules<string, Letter> = {
@@ -17,7 +17,7 @@ export const toyRules: Rules<string, Letter> = {
   move: (value) => `${value}|`,
   digest: (_owner, epoch, { version, mark, value, next }: Cell<string>) =>
     `${epoch}:${version}:${mark}:${value}${next === undefined ? '' : ` stop ${textOf(next)}`}`,
-  sign: () => genuine,
+  sign: () => validSignature,
   verify: (_signer, _statement, signature) => signature[0] === 1,
 };
 
@@ -26,6 +26,6 @@ function textOf(set: { readonly epoch: number; readonly members: readonly { memb
 }
 
 /** Do both belong to one history? */
-export function comparable(a: string, b: string): boolean {
+export function isSameHistory(a: string, b: string): boolean {
   return a.startsWith(b) || b.startsWith(a);
 }

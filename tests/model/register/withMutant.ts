@@ -11,19 +11,20 @@ import {
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
-import type { Code } from './code.ts';
+import type { RegisterCode } from './code.ts';
 import type { Mutant } from './mutants.ts';
 
 /** The code with the fault in it, run by `use`; the copy is gone afterwards. */
-export async function withMutant<T>(mutant: Mutant, use: (code: Code) => T): Promise<T> {
-  const home = mkdtempSync(join(tmpdir(), 'hedgerow-mutant-'));
-  const folder = join(home, 'register');
+export async function withMutant<T>(mutant: Mutant, use: (code: RegisterCode) => T): Promise<T> {
+  const tempDir = mkdtempSync(join(tmpdir(), 'hedgerow-mutant-'));
+  const folder = join(tempDir, 'register');
   try {
     const source = new URL('../../../packages/core/src/register', import.meta.url);
     cpSync(source, folder, { recursive: true });
     // The copy imports the rest of core from its original place.
     for (const name of readdirSync(new URL('.', source)))
-      if (name !== 'register') symlinkSync(fileURLToPath(new URL(name, source)), join(home, name));
+      if (name !== 'register')
+        symlinkSync(fileURLToPath(new URL(name, source)), join(tempDir, name));
     writeFileSync(join(folder, 'package.json'), '{ "type": "module" }');
     for (const [file, from, to] of mutant.edits) {
       const path = join(folder, file);
@@ -31,10 +32,10 @@ export async function withMutant<T>(mutant: Mutant, use: (code: Code) => T): Pro
       if (parts.length !== 2) throw new Error(`${mutant.name}: ${file} has not one "${from}"`);
       writeFileSync(path, parts.join(to));
     }
-    const load = (file: string): Promise<Code> =>
+    const load = (file: string): Promise<RegisterCode> =>
       import(/* @vite-ignore */ pathToFileURL(join(folder, file)).href);
     return use({ ...(await load('acceptor.ts')), ...(await load('proposer.ts')) });
   } finally {
-    rmSync(home, { recursive: true });
+    rmSync(tempDir, { recursive: true });
   }
 }

@@ -7,14 +7,14 @@ import * as updates from './updates.ts';
 import * as usurpers from './usurpers.ts';
 
 /** What takes nothing but a way to the port. */
-export const fromOutside: Readonly<Record<string, Attack>> = { ...strangers };
+export const keylessAttacks: Readonly<Record<string, Attack>> = { ...strangers };
 
 /** What takes the pre-shared key. */
-export const withKey: Readonly<Record<string, Attack>> = {
+export const attacksWithKey: Readonly<Record<string, Attack>> = {
   ...nonsense,
   ...lies,
   ...updates,
   ...usurpers,
 };
 
-export const attacks: Readonly<Record<string, Attack>> = { ...fromOutside, ...withKey };
+export const attacks: Readonly<Record<string, Attack>> = { ...keylessAttacks, ...attacksWithKey };

@@ -4,7 +4,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { Identity } from './identity.ts';
 
 /** What an attacker knows. */
-export interface Order {
+export interface AttackConfig {
   /** Multiaddrs of the agents, each with its own. */
   readonly targets: readonly string[];
   /** A join token of the cluster. Attacks without the pre-shared key ignore it. */
@@ -16,29 +16,29 @@ export interface Order {
 }
 
 /** Attacks until the signal aborts, and resolves to the number of attempts. */
-type Strikes = (signal: AbortSignal) => Promise<number>;
+type AttackRun = (signal: AbortSignal) => Promise<number>;
 
 /** Makes ready, which may take a while. */
-export type Attack = (order: Order) => Promise<Strikes>;
+export type Attack = (config: AttackConfig) => Promise<AttackRun>;
 
 /** Makes `perSecond` attempts a second, in batches every 20 ms, without waiting for their outcome. */
-export async function repeat(
+export async function repeatAtRate(
   signal: AbortSignal,
   perSecond: number,
-  strike: (n: number) => unknown,
+  attempt: (n: number) => unknown,
 ): Promise<number> {
-  const begun = performance.now();
-  let struck = 0;
+  const startMs = performance.now();
+  let attempts = 0;
   while (!signal.aborted) {
-    const due = ((performance.now() - begun) / 1000) * perSecond;
-    for (; struck < due; struck += 1) await strike(struck);
+    const due = ((performance.now() - startMs) / 1000) * perSecond;
+    for (; attempts < due; attempts += 1) await attempt(attempts);
     await sleep(20);
   }
-  return struck;
+  return attempts;
 }
 
 /** Host and port of a multiaddr. */
-export function placeOf(target: string): { readonly host: string; readonly port: number } {
+export function hostAndPort(target: string): { readonly host: string; readonly port: number } {
   const [, , host = '', , port] = target.split('/');
   return { host, port: Number(port) };
 }

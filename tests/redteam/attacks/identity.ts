@@ -24,16 +24,16 @@ export interface Identity {
 }
 
 /** Requests admission with this token, without checking the token's limits. */
-export async function comeIn(
+export async function joinWithToken(
   token: string,
   key: AgentKey = createKey(),
 ): Promise<Result<Identity, Refusal>> {
-  const read = decodeToken(token);
-  if (!read.ok) return read;
-  const { dial, psk, signed, bearer, invitation } = read.value;
+  const decoded = decodeToken(token);
+  if (!decoded.ok) return decoded;
+  const { dial, psk, signed, bearer, invitation } = decoded.value;
   const { network } = invitation;
-  const shown = bearer && signBearerProof(signerOf(keyFromSeed(bearer)), key.member);
-  const question = { network, invitation: signed, ...(shown && { proof: shown }) };
+  const bearerProof = bearer && signBearerProof(signerOf(keyFromSeed(bearer)), key.member);
+  const question = { network, invitation: signed, ...(bearerProof && { proof: bearerProof }) };
   const answer = await requestJoin({
     dial,
     psk,

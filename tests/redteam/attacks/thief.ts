@@ -20,7 +20,7 @@ import { parseDialAddress } from '../../../packages/node-agent/src/transport/mul
 import { createNode, defaultLimits } from '../../../packages/node-agent/src/transport/node.ts';
 import { directProtocol } from '../../../packages/node-agent/src/transport/protocols.ts';
 import { Compressor } from '../../../packages/node-agent/src/transport/squeeze.ts';
-import type { Attack, Order } from './attack.ts';
+import type { Attack, AttackConfig } from './attack.ts';
 
 type Node = Awaited<ReturnType<typeof createNode>>;
 type Connection = Awaited<ReturnType<Node['dial']>>;
@@ -30,7 +30,7 @@ type Stream = Awaited<ReturnType<Connection['newStream']>>;
 const maxUpdates = 64;
 
 /** A rogue node on the network. */
-export interface Thief {
+export interface RogueNode {
   readonly network: string;
   readonly signer: ReturnType<typeof signerOf>;
   /** The entries that prove its admission. Empty for a non-member. */
@@ -45,10 +45,10 @@ export interface Thief {
 }
 
 /** Joins the network as far as a token leads, or as the member that the order names. */
-export async function createThief({
+export async function createRogueNode({
   token,
   identity,
-}: Pick<Order, 'token' | 'identity'>): Promise<Thief> {
+}: Pick<AttackConfig, 'token' | 'identity'>): Promise<RogueNode> {
   const { invitation, psk } = must(decodeToken(token));
   const { network } = invitation;
   const key = identity ? keyFromSeed(Buffer.from(identity.seed, 'hex')) : createKey();
@@ -77,8 +77,8 @@ export async function createThief({
     });
   await node.handle(direct, listen, { maxInboundStreams: 1000 });
   await node.start();
-  const greeting = greetingOf({ network, signer, proof });
-  const connect: Thief['connect'] = (target) =>
+  const hello = helloFrame({ network, signer, proof });
+  const connect: RogueNode['connect'] = (target) =>
     node.dial(must(parseDialAddress(target)).address).catch(() => undefined);
   return {
     network,
@@ -93,16 +93,16 @@ export async function createThief({
       const options = { signal, maxOutboundStreams: 100_000 };
       const stream = await connection?.newStream(protocol, options).catch(() => undefined);
       // The agent disconnects an earlier offender at once.
-      if (protocol === direct && stream?.status === 'open') stream.send(greeting);
+      if (protocol === direct && stream?.status === 'open') stream.send(hello);
       return stream;
     },
   };
 }
 
 /** Returns the `hello` of a member, with the proof of its admission. */
-function greetingOf({ network, signer, proof }: Pick<Thief, 'network' | 'signer' | 'proof'>) {
+function helloFrame({ network, signer, proof }: Pick<RogueNode, 'network' | 'signer' | 'proof'>) {
   const [entry, ...before] = [...proof].reverse();
-  const shown = entry && {
+  const proofField = entry && {
     proof: yjsEncoding.update({
       network,
       signer,
@@ -114,12 +114,12 @@ function greetingOf({ network, signer, proof }: Pick<Thief, 'network' | 'signer'
   };
   const about = { epoch: 0, taken: 0, given: 0 };
   const hash = '0'.repeat(64);
-  return messageFrame({ type: 'hello', network, bootNonce: 'thief', hash, about, ...shown });
+  return messageFrame({ type: 'hello', network, bootNonce: 'thief', hash, about, ...proofField });
 }
 
 /** Returns the update that begins a log of the rogue node with this entry. */
-export function begun(
-  { network, signer, proof }: Thief,
+export function firstLogUpdate(
+  { network, signer, proof }: RogueNode,
   storeId: string,
   entry: SignedEntry,
 ): Uint8Array {
@@ -128,22 +128,22 @@ export function begun(
 }
 
 /** Attacks all agents at once, each from a separate rogue node. */
-export function eachTarget(
-  strike: (thief: Thief, target: string, signal: AbortSignal) => Promise<number>,
+export function attackEachTarget(
+  attack: (rogue: RogueNode, target: string, signal: AbortSignal) => Promise<number>,
 ): Attack {
-  return async (order) => {
-    const thieves = await Promise.all(order.targets.map(() => createThief(order)));
+  return async (config) => {
+    const rogues = await Promise.all(config.targets.map(() => createRogueNode(config)));
     return async (signal) => {
-      const struck = order.targets.map(async (target, at) => {
-        const thief = thieves[at] as Thief;
+      const attemptCounts = config.targets.map(async (target, at) => {
+        const rogue = rogues[at] as RogueNode;
         let count = 0;
         while (!signal.aborted) {
-          count += await strike(thief, target, signal);
+          count += await attack(rogue, target, signal);
           await sleep(5);
         }
         return count;
       });
-      return (await Promise.all(struck)).reduce((sum, count) => sum + count, 0);
+      return (await Promise.all(attemptCounts)).reduce((sum, count) => sum + count, 0);
     };
   };
 }
@@ -162,7 +162,7 @@ export function frameOf(bytes: Uint8Array, length: number = bytes.length): Uint8
 }
 
 /** Sends as fast as the other side reads, until it hangs up or the time is over. */
-export async function pour(
+export async function floodStream(
   stream: Stream | undefined,
   signal: AbortSignal,
   next: (n: number) => Uint8Array,

@@ -15,7 +15,7 @@ export interface GoldenRun {
 }
 
 /** What a run came to. */
-export interface Golden extends GoldenRun {
+export interface GoldenResult extends GoldenRun {
   /** 16 hex digits. */
   readonly hash: string;
   readonly steps: number;
@@ -24,7 +24,7 @@ export interface Golden extends GoldenRun {
 const halfHourMs = 1_800_000;
 
 /** Seeds of the swarm with every kind of trouble that needs guardians. */
-const special = ['leave', 'wrongForget', 'equivocate'] as const;
+const guardianFaults = ['leave', 'wrongForget', 'equivocate'] as const;
 
 /** All runs, in the order in which they are stored. */
 export const goldenRuns: readonly GoldenRun[] = [
@@ -40,7 +40,7 @@ function seeds(kind: GoldenRun['kind'], first: number, count: number): readonly 
 }
 
 /** Plays one. */
-export function play({ kind, seed }: GoldenRun): Golden {
+export function play({ kind, seed }: GoldenRun): GoldenResult {
   const { hash, steps } = simulateOne(kind, seed);
   return { kind, seed, hash, steps };
 }
@@ -51,7 +51,7 @@ function simulateOne(kind: GoldenRun['kind'], seed: number): ReturnType<typeof s
     return simulate(script, options);
   }
   const isChosen = kind === 'chosen';
-  const faults = mixFaults(new Random(seed, 9), isChosen ? special : []);
+  const faults = mixFaults(new Random(seed, 9), isChosen ? guardianFaults : []);
   const nodes = isChosen ? 7 + (seed % 4) : 3 + (seed % 5);
   const script: Script = { seed, nodes, lastsMs: halfHourMs, events: { faults } };
   return simulate(script, isChosen ? { faultEvents: survivableFaultEvents } : {});

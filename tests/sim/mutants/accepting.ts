@@ -1,8 +1,8 @@
 // Breakages of the receiving side: what is accepted, and what is acknowledged.
 import { type Mutant, mutant } from './types.ts';
 
-const accept = 'cluster/exchange/taker.ts';
-const change = 'estate/change.ts';
+const recipientFile = 'cluster/exchange/taker.ts';
+const changeFile = 'estate/change.ts';
 const counterRefusal = [
   "    return refuse('counter', `grant $",
   '{counter} from $',
@@ -10,19 +10,19 @@ const counterRefusal = [
   '{last}`);',
 ].join('');
 
-export const accepting: readonly Mutant[] = [
+export const acceptMutants: readonly Mutant[] = [
   {
     name: 'acceptWithGaps',
     says: 'a grant is accepted though earlier ones are missing',
     patches: [
       {
-        file: accept,
+        file: recipientFile,
         search:
           'else if (message.counter > last + 1) askForMissing(turn, from, last);\n  else if (message.counter === last + 1)',
         replace: 'else if (message.counter > last)',
       },
       {
-        file: change,
+        file: changeFile,
         search: counterRefusal,
         replace: "    if (counter <= last) return refuse('counter', 'old');",
       },
@@ -32,15 +32,15 @@ export const accepting: readonly Mutant[] = [
     name: 'acceptAnyCounter',
     says: 'any grant addressed to this member is accepted, whatever its counter',
     patches: [
-      { file: accept, search: 'if (message.counter <= stored)', replace: 'if (false)' },
+      { file: recipientFile, search: 'if (message.counter <= stored)', replace: 'if (false)' },
       {
-        file: accept,
+        file: recipientFile,
         search:
           'else if (message.counter > last + 1) askForMissing(turn, from, last);\n  else if (message.counter === last + 1)',
         replace: 'else if (message.counter > last)',
       },
       {
-        file: change,
+        file: changeFile,
         search: counterRefusal,
         replace: '',
       },
@@ -49,21 +49,21 @@ export const accepting: readonly Mutant[] = [
   mutant(
     'acceptDisputed',
     'a grant is accepted though its sender does not own the addresses',
-    accept,
+    recipientFile,
     "    case 'active':",
     "    case 'active': case 'void': case 'disputed':",
   ),
   mutant(
     'acceptPending',
     'a grant is accepted before its predecessors are known',
-    accept,
+    recipientFile,
     "    case 'active':",
     "    case 'active': case 'pending':",
   ),
   mutant(
     'acceptUnsigned',
     'the signature of a granted record is not checked',
-    accept,
+    recipientFile,
     '  return isSigned({ state, env }, record);',
     '  return env !== undefined;',
   ),
@@ -72,7 +72,7 @@ export const accepting: readonly Mutant[] = [
     says: "one member's grant is accepted under another's counter",
     patches: [
       {
-        file: accept,
+        file: recipientFile,
         search: ' || record.writer !== from)',
         replace: ' || record.writer === turn.state.member)',
       },
@@ -87,7 +87,7 @@ export const accepting: readonly Mutant[] = [
     name: 'acceptForOthers',
     says: 'a grant to another recipient is accepted',
     patches: [
-      { file: accept, search: ' || body.owner !== state.member', replace: '' },
+      { file: recipientFile, search: ' || body.owner !== state.member', replace: '' },
       {
         file: 'estate/taking.ts',
         search: 'body.owner !== estate.member',
@@ -98,28 +98,28 @@ export const accepting: readonly Mutant[] = [
   mutant(
     'acceptSpent',
     'a grant that was accepted and granted onward is accepted again',
-    accept,
+    recipientFile,
     "isPublished(turn, record) ? 'void' : ",
     '',
   ),
   mutant(
     'acceptOutside',
     'a grant of less than a block, or outside the pool, is accepted',
-    accept,
+    recipientFile,
     '  if (!covers(prefixOf(pool.prefix), prefix) || prefix.length > pool.blockLength) return false;',
     '  if (!covers(prefix, prefix)) return false;',
   ),
   mutant(
     'silentAboutRepeats',
     'a repeated grant is not acknowledged',
-    accept,
+    recipientFile,
     "  send(turn, from, { type: 'ack', counter: hasReusedCounter(turn, from) ? counter : accepted });",
     '  if (accepted < 0) return;',
   ),
   mutant(
     'inNotRaised',
     'the counter of accepted grants is not written',
-    change,
+    changeFile,
     'const next = { ...taken.value, ...counted(estate, from, counter, change) };',
     'const next = { ...taken.value, ...counted(estate, from, last, change) };',
   ),

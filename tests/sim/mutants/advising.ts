@@ -1,32 +1,32 @@
 // Breakages of the recovery steps, and of the commands that they name. The simulated operator finds them (L5).
-import { type Mutant, mutant, shownIn } from './types.ts';
+import { type Mutant, mutant, withSituation } from './types.ts';
 
-const remedies = 'cluster/reducer/remedies.ts';
-const planner = 'cluster/reducer/removalPlan.ts';
-const destroyedNodes = '../../../tests/sim/destroyedNodes.slow.test.ts';
+const remediesFile = 'cluster/reducer/remedies.ts';
+const plannerFile = 'cluster/reducer/removalPlan.ts';
+const destroyedNodesFile = '../../../tests/sim/destroyedNodes.slow.test.ts';
 
-export const advising: readonly Mutant[] = [
+export const adviceMutants: readonly Mutant[] = [
   {
     ...mutant(
       'managerForcesRunning',
       'the manager force-forgets a silent member whose Node still exists',
-      planner,
+      plannerFile,
       'members.every((member) => destroyed.has(member))',
       'members.some((member) => destroyed.has(member))',
     ),
-    test: [destroyedNodes, 'spares a running node'],
+    test: [destroyedNodesFile, 'spares a running node'],
   },
   {
     ...mutant(
       'managerNeverForces',
       'the manager does not force-forget a destroyed majority',
-      planner,
+      plannerFile,
       'step.silentMs >= settleMs',
       'false',
     ),
-    test: [destroyedNodes, 'a destroyed majority'],
+    test: [destroyedNodesFile, 'a destroyed majority'],
   },
-  shownIn(
+  withSituation(
     'threeOfFive',
     mutant(
       'eachNamesTheOther',
@@ -36,27 +36,27 @@ export const advising: readonly Mutant[] = [
       'if (canBeForgotten(turn, owner)) {',
     ),
   ),
-  shownIn(
+  withSituation(
     'threeOfFive',
     mutant(
       'noAdviceWithoutQuorum',
       'a node without a quorum does not advise a force-forget',
-      planner,
+      plannerFile,
       'const isBlocked = lostGuardians(node, isAbsent).length > 0 || needsAnyMember(node, absent);',
       'const isBlocked = needsAnyMember(node, absent);',
     ),
   ),
-  shownIn(
+  withSituation(
     'oneDies',
     mutant(
       'neverAdviseForget',
       'no node advises forgetting a dead member that it does not wait for',
-      remedies,
+      remediesFile,
       'const due = isWaiting ? silent : missedFor(reclaimMs);',
       'const due = isWaiting ? silent : [];',
     ),
   ),
-  shownIn(
+  withSituation(
     'sealedAndLost',
     mutant(
       'censusSkipsSealed',
@@ -66,17 +66,17 @@ export const advising: readonly Mutant[] = [
       '',
     ),
   ),
-  shownIn(
+  withSituation(
     'sealedAndLost',
     mutant(
       'adviceSkipsSealed',
       'the advised force-forget omits departed members that still own space',
-      planner,
+      plannerFile,
       'const stranded = strandedMembers(node);',
       'const stranded: MemberId[] = [];',
     ),
   ),
-  shownIn(
+  withSituation(
     'pairRestarts',
     mutant(
       'neverConfirmed',

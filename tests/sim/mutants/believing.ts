@@ -1,50 +1,50 @@
 // Mutants that trust stale state: rolled-back disks, replaced guardians, and answers to a census.
-import { type Mutant, mutant, shownIn } from './types.ts';
+import { type Mutant, mutant, withSituation } from './types.ts';
 
-const adopt = 'cluster/register/adopt.ts';
-const witness = 'cluster/census/witness.ts';
-const own = 'cluster/register/own.ts';
-const work = 'cluster/recovery/work.ts';
+const adoptFile = 'cluster/register/adopt.ts';
+const participantFile = 'cluster/census/witness.ts';
+const ownFile = 'cluster/register/own.ts';
+const roundsFile = 'cluster/recovery/work.ts';
 
-export const believing: readonly Mutant[] = [
-  shownIn(
+export const staleStateMutants: readonly Mutant[] = [
+  withSituation(
     'unknownStart',
     mutant(
       'unknownStartGuards',
       'a node that finds an unknown start in its register keeps acting as a guardian',
-      adopt,
+      adoptFile,
       "  feedAll(turn, { type: 'suspect', reason });\n  raise",
       '  if (reason === undefined) feedAll(turn, { type: undefined as never, reason });\n  raise',
     ),
   ),
-  shownIn('forgottenStop', {
+  withSituation('forgottenStop', {
     name: 'replacedAreBelieved',
     says: 'replaced guardians that lost the reconfiguration value are trusted',
     patches: [
       {
-        file: own,
+        file: ownFile,
         search: 'if (register.writing === undefined && wereReplaced(turn, proposing))',
         replace: 'if (register.writing === null && wereReplaced(turn, proposing))',
       },
       {
-        file: own,
+        file: ownFile,
         search:
           'return wereReplaced(turn, proposing)\n        ? askSuccessors(turn, proposing)\n        : adoptRead(turn, outcome.value);',
         replace: 'return adoptRead(turn, outcome.value);',
       },
       {
-        file: work,
+        file: roundsFile,
         search: 'if (wereReplaced(turn, recovery.proposing)) {',
         replace: 'if (recovery.proposing === null && wereReplaced(turn, recovery.proposing)) {',
       },
     ],
   }),
-  shownIn(
+  withSituation(
     'fencedFirst',
     mutant(
       'censusBeforeFence',
       "a census is answered before the owners' acceptors have durably stopped voting",
-      witness,
+      participantFile,
       '  if (!fenceAll(turn, counting)) return undefined;\n',
       '  fenceAll(turn, counting);\n',
     ),
@@ -53,14 +53,14 @@ export const believing: readonly Mutant[] = [
     ...mutant(
       'censusInWrite',
       'a census is answered while a write of the own register is under way',
-      witness,
+      participantFile,
       '  return state.register.decided.length === 0 && state.register.writing === undefined;',
       '  return state.register.value !== undefined;',
     ),
     equivalent:
       'after the fence, writes only move space between running members, and an answer lists it as decided or leaving. Space that is decided but not yet stored is listed as decided, and a crash loses no more than one before the answer',
   },
-  shownIn(
+  withSituation(
     'givenBackAfterReclaim',
     mutant(
       'givenBackWhole',
@@ -70,7 +70,7 @@ export const believing: readonly Mutant[] = [
       'true',
     ),
   ),
-  shownIn(
+  withSituation(
     'droppedUntold',
     mutant(
       'dropBeforeInSet',
@@ -80,7 +80,7 @@ export const believing: readonly Mutant[] = [
       '  if (change.kind.length > 0) return true;\n',
     ),
   ),
-  shownIn(
+  withSituation(
     'selfKeptWentBack',
     mutant(
       'rolledBackGoesOn',
@@ -90,7 +90,7 @@ export const believing: readonly Mutant[] = [
       "  if (member === '') quarantine(turn, member, evidence);\n",
     ),
   ),
-  shownIn(
+  withSituation(
     'endedStart',
     mutant(
       'openWhenEnded',
@@ -100,7 +100,7 @@ export const believing: readonly Mutant[] = [
       '  if (state.register.isRead && !estate.sealed) letGo(turn, estate);\n',
     ),
   ),
-  shownIn(
+  withSituation(
     'wantedApart',
     mutant(
       'addWithoutKeystone',
@@ -110,7 +110,7 @@ export const believing: readonly Mutant[] = [
       '  return holding ?? (shown && estateOf(state).holdings[0]);',
     ),
   ),
-  shownIn(
+  withSituation(
     'openedUnnoted',
     mutant(
       'openBeforeNoted',

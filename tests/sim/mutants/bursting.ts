@@ -2,7 +2,7 @@
 import type { Message } from '@hedgerow/core/cluster';
 import type { Pool } from '@hedgerow/core/pool';
 import type { Cluster, SimNode } from '@hedgerow/core/testing';
-import { at, clusterOf, type Testing, wait } from './stage.ts';
+import { nodeAt, type Simulator, startCluster, wait } from './stage.ts';
 
 /** Starts containers at once, and reports their number ten times a second as the agent does. Returns what went wrong. */
 function burst(cluster: Cluster, node: SimNode, size: number): string | undefined {
@@ -18,15 +18,15 @@ function burst(cluster: Cluster, node: SimNode, size: number): string | undefine
   return cluster.violation?.message ?? failed;
 }
 
-function stage(all: Testing, nodes: number, prefix: string, blockLength: number): Cluster {
+function setUp(sim: Simulator, nodes: number, prefix: string, blockLength: number): Cluster {
   const pool: Pool = { name: 'default', prefix, blockLength, subnet: 'pool' };
-  return clusterOf(all, 1, nodes, { pools: [pool], tuning: {} });
+  return startCluster(sim, 1, nodes, { pools: [pool], tuning: {} });
 }
 
 /** 500 containers get their blocks in one write, and not many more blocks than they need. */
-function burstFromReserve(all: Testing): string | undefined {
-  const cluster = stage(all, 3, '10.0.0.0/16', 27);
-  const node = at(cluster, 1);
+function burstFromReserve(sim: Simulator): string | undefined {
+  const cluster = setUp(sim, 3, '10.0.0.0/16', 27);
+  const node = nodeAt(cluster, 1);
   const startMs = cluster.nowMs;
   const before = new Set(node.state?.blocks.keys());
   const problem = burst(cluster, node, 500);
@@ -41,26 +41,26 @@ function burstFromReserve(all: Testing): string | undefined {
 }
 
 /** The containers need four times the node's fair share, and it asks for more than that share. */
-function burstFromDonors(all: Testing): string | undefined {
-  const cluster = stage(all, 8, '10.0.0.0/22', 28);
+function burstFromDonors(sim: Simulator): string | undefined {
+  const cluster = setUp(sim, 8, '10.0.0.0/22', 28);
   const lengths: number[] = [];
   intercept(cluster, (message) => {
     if (message.type === 'request') lengths.push(message.length);
     return true;
   });
-  const problem = burst(cluster, at(cluster, 7), 512);
+  const problem = burst(cluster, nodeAt(cluster, 7), 512);
   return problem ?? (Math.min(...lengths) < 25 ? undefined : 'it asked only for its fair share');
 }
 
 /** Eight nodes that share a /26 of single-address blocks. */
-export function smallStage(all: Testing, seed = 1): Cluster {
+export function smallPoolCluster(sim: Simulator, seed = 1): Cluster {
   const pool: Pool = { name: 'default', prefix: '10.0.0.0/26', blockLength: 32, subnet: 'pool' };
-  return clusterOf(all, seed, 8, { pools: [pool], tuning: {}, countsWaiters: true });
+  return startCluster(sim, seed, 8, { pools: [pool], tuning: {}, countsWaiters: true });
 }
 
 /** 50 containers collect single addresses from the other nodes, in few writes and records. */
-function burstInSmallPool(all: Testing): string | undefined {
-  const cluster = smallStage(all);
+function burstInSmallPool(sim: Simulator): string | undefined {
+  const cluster = smallPoolCluster(sim);
   const [writes, grants] = [new Set<string>(), new Set<string>()];
   intercept(cluster, (message) => {
     if (message.type === 'register' && message.ask.type === 'accept')
@@ -68,7 +68,7 @@ function burstInSmallPool(all: Testing): string | undefined {
     if (message.type === 'grant') grants.add(message.record.body.prefix);
     return true;
   });
-  const problem = burst(cluster, at(cluster, 7), 50);
+  const problem = burst(cluster, nodeAt(cluster, 7), 50);
   wait(cluster, 1_500);
   if (problem !== undefined) return problem;
   if (writes.size > 24) return `${writes.size} register writes`;
@@ -76,34 +76,34 @@ function burstInSmallPool(all: Testing): string | undefined {
 }
 
 /** The last request of every batch is lost. The donors grant the other blocks before the requester asks again. */
-function batchWithoutEnd(all: Testing): string | undefined {
-  const cluster = smallStage(all);
-  const node = at(cluster, 7);
+function batchWithoutEnd(sim: Simulator): string | undefined {
+  const cluster = smallPoolCluster(sim);
+  const node = nodeAt(cluster, 7);
   const startMs = cluster.nowMs;
-  let early = 0;
+  let earlyAcks = 0;
   intercept(cluster, (message) => {
     if (cluster.nowMs - startMs > 1_000) return true;
-    if (message.type === 'ack') early += 1;
+    if (message.type === 'ack') earlyAcks += 1;
     return message.type !== 'request' || message.batch !== 'last';
   });
   return (
     burst(cluster, node, 50) ??
-    (early < 4 ? `${early} donors' grants were accepted in the first second` : undefined)
+    (earlyAcks < 4 ? `${earlyAcks} donors' grants were accepted in the first second` : undefined)
   );
 }
 
 /** Passes each direct message to `isDelivered`, and drops it if that returns false. */
 export function intercept({ nodes }: Cluster, isDelivered: (message: Message) => boolean): void {
   for (const node of nodes) {
-    const take = node.take.bind(node);
+    const deliver = node.take.bind(node);
     node.take = (input) => {
-      if (input.type !== 'message' || isDelivered(input.message)) take(input);
+      if (input.type !== 'message' || isDelivered(input.message)) deliver(input);
     };
   }
 }
 
 /** By name. */
-export const bursting = {
+export const burstSituations = {
   burstFromReserve,
   burstFromDonors,
   burstInSmallPool,

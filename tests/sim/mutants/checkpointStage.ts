@@ -4,17 +4,17 @@ import type { Base } from '../../../packages/core/src/checkpoint/index.ts';
 import type { SignedEntry } from '../../../packages/core/src/entries/index.ts';
 import { baseAt, currentCut } from '../../../packages/core/src/replica/checkpoints.ts';
 import { SimReplicas } from '../../../packages/core/src/testing/world/replicas.ts';
-import { at, minute, separate, type Testing, tuning, wait } from './stage.ts';
+import { cutLink, minute, nodeAt, type Simulator, tuning, wait } from './stage.ts';
 
-export const absent = 'the situation does not come about';
+export const setupFailed = 'the situation does not come about';
 
 /** With so many entries per checkpoint, no honest member proposes one. */
 export const neverDueEntries = 10_000;
 
 /** Nodes 0 to 2 are independent. Node 3 is a sponsor, and has admitted nodes 4 and 5. */
-export function checkpointing(all: Testing, size: number, entries: number = 20): Cluster {
+export function checkpointCluster(sim: Simulator, size: number, entries: number = 20): Cluster {
   const checkpoints = { entries, everyMs: 10_000 };
-  const cluster = new all.Cluster(1, size, { checkers: all.allCheckers, tuning, checkpoints });
+  const cluster = new sim.Cluster(1, size, { checkers: sim.allCheckers, tuning, checkpoints });
   for (const fault of ['partition', 'crash', 'restore', 'rollback']) cluster.tried.add(fault);
   wait(cluster, 2 * minute);
   return cluster;
@@ -34,7 +34,7 @@ export function fillLogs(node: SimNode): void {
 }
 
 /** The node's side of the cluster makes so many checkpoints. False if it does not. */
-export function age(node: SimNode, generations: number): boolean {
+export function advanceGenerations(node: SimNode, generations: number): boolean {
   const goal = generationOf(node) + generations;
   for (let tries = 0; tries < 2 * generations && generationOf(node) < goal; tries += 1) {
     fillLogs(node);
@@ -46,14 +46,14 @@ export function age(node: SimNode, generations: number): boolean {
 /** These nodes reach only each other. */
 export function cutOff(cluster: Cluster, ...side: readonly SimNode[]): void {
   for (const one of side)
-    for (const other of cluster.nodes) if (!side.includes(other)) separate(cluster, one, other);
+    for (const other of cluster.nodes) if (!side.includes(other)) cutLink(cluster, one, other);
 }
 
 /** The base of everything on a node's disk, as the unchanged code computes it. */
-export function baseOf({ cluster, signer, disk }: SimNode): Base {
+export function computeBase({ cluster, signer, disk }: SimNode): Base {
   const replica = new SimReplicas(cluster.genesis, {}).load(signer, disk);
   const base = baseAt(replica, currentCut(replica));
-  if (base === undefined) throw new Error(`${absent}: there is no base`);
+  if (base === undefined) throw new Error(`${setupFailed}: there is no base`);
   return base;
 }
 
@@ -65,13 +65,15 @@ export function publish(node: SimNode, ...entries: readonly SignedEntry[]): void
 
 /** The members that support the proposal of this round, other than the Byzantine member, as far as node 0 knows. */
 export function supportersOf(byzantine: SimNode, round: number): readonly string[] {
-  const proposals = at(byzantine.cluster as Cluster, 0).replica?.proposals?.all() ?? [];
-  const all = proposals.flatMap((each) => (each.round === round ? [...each.supporters] : []));
-  return all.filter((member) => member !== byzantine.member);
+  const proposals = nodeAt(byzantine.cluster as Cluster, 0).replica?.proposals?.all() ?? [];
+  const supporters = proposals.flatMap((each) =>
+    each.round === round ? [...each.supporters] : [],
+  );
+  return supporters.filter((member) => member !== byzantine.member);
 }
 
 /** Mends all links. Says what is wrong if the running nodes do not then agree, without an operator. */
-export function agreed(cluster: Cluster): string | undefined {
+export function healAndCheck(cluster: Cluster): string | undefined {
   cluster.links.mendAll();
   wait(cluster, 3 * minute);
   if (cluster.violation !== undefined) return cluster.violation.message;

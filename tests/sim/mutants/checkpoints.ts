@@ -1,18 +1,18 @@
 // Weakened variants of checkpoints.
 import type { Situation } from './situations.ts';
-import { type Mutant, mutant, shownIn } from './types.ts';
+import { type Mutant, mutant, withSituation } from './types.ts';
 
-const vote = 'cluster/checkpoints/vote.ts';
-const compute = 'cluster/checkpoints/vote.ts';
-const trust = 'cluster/checkpoints/trust.ts';
-const notices = 'cluster/checkpoints/notices.ts';
-const fold = 'replica/fold.ts';
+const voteFile = 'cluster/checkpoints/vote.ts';
+const computeFile = 'cluster/checkpoints/vote.ts';
+const trustFile = 'cluster/checkpoints/trust.ts';
+const noticesFile = 'cluster/checkpoints/notices.ts';
+const foldFile = 'replica/fold.ts';
 
-const one = (situation: Situation, ...parts: Parameters<typeof mutant>): Mutant =>
-  shownIn(situation, mutant(...parts));
+const situationMutant = (situation: Situation, ...parts: Parameters<typeof mutant>): Mutant =>
+  withSituation(situation, mutant(...parts));
 
-const deciding: readonly Mutant[] = [
-  one(
+const votingMutants: readonly Mutant[] = [
+  situationMutant(
     'offForLong',
     'ownBlocksContradicted',
     'a node reports that a checkpoint gives away blocks that are still its own',
@@ -20,47 +20,47 @@ const deciding: readonly Mutant[] = [
     "each.use === 'committed' && isContradicted(state, env.replica.view, each)",
     "each.use === 'committed'",
   ),
-  one(
+  situationMutant(
     'falseRows',
     'checkpointUnchecked',
     'a member supports a base without comparing its id',
-    compute,
+    computeFile,
     'base !== undefined && baseId(base) === id',
     'base !== undefined',
   ),
-  one(
+  situationMutant(
     'cutBeforeRuling',
     'checkpointHarmful',
     'a member supports a base that changes its view',
-    vote,
+    voteFile,
     'computed.isHarmless = verdict',
     'computed.isHarmless = true',
   ),
-  one(
+  situationMutant(
     'twoInOneRound',
     'checkpointSupportTwice',
     'a member supports two bases in one round',
-    vote,
+    voteFile,
     'each.round > round && isAcceptable',
     '!each.supporters.has(state.member) && isAcceptable',
   ),
-  one(
+  situationMutant(
     'voteKeptBack',
     'checkpointUnlocked',
     'a member that has voted supports another base',
-    vote,
+    voteFile,
     'voted && canStillWin(turn, voted) ? voted : undefined',
     'undefined',
   ),
-  one(
+  situationMutant(
     'splitBesideDead',
     'checkpointOneRound',
     'a member that has supported a base begins no further round',
-    vote,
+    voteFile,
     'hasAnswered(state.member) && !isQuorum(turn, voters, hasAnswered)',
     'round > 0 && hasAnswered(state.member)',
   ),
-  one(
+  situationMutant(
     'votesWithBothSides',
     'checkpointMajority',
     'a plain majority decides a checkpoint',
@@ -68,19 +68,19 @@ const deciding: readonly Mutant[] = [
     'Math.floor((voters + 1) / 2) + 1',
     'Math.floor(voters / 2) + 1',
   ),
-  one(
+  situationMutant(
     'cutWithoutVoter',
     'checkpointFewerVoters',
     'a cut may leave out living members',
-    vote,
+    voteFile,
     '!livingMembers(turn).every(has)',
     'false',
   ),
-  one(
+  situationMutant(
     'cutOfNothing',
     'checkpointEmptyCut',
     'a cut need not remove most entries',
-    vote,
+    voteFile,
     '2 * entriesLeftBy(replica, computed.base) > entriesAfterCut(replica)',
     'false',
   ),
@@ -89,30 +89,34 @@ const deciding: readonly Mutant[] = [
     says: 'a quorum needs none of the previous voters',
     situation: 'minorityGrows',
     patches: [
-      { file: vote, search: 'if (previous === undefined) return true;', replace: 'return true;' },
-      { file: vote, search: ' && hasPreviousMajority(turn, passes)', replace: '' },
+      {
+        file: voteFile,
+        search: 'if (previous === undefined) return true;',
+        replace: 'return true;',
+      },
+      { file: voteFile, search: ' && hasPreviousMajority(turn, passes)', replace: '' },
     ],
   },
-  one(
+  situationMutant(
     'wrongCutFirst',
     'checkpointOnePause',
     "one proposer's wrong cut delays the cuts of all",
-    compute,
+    computeFile,
     '(computeAtMs.get(proposer) ?? 0)',
     'Math.max(0, ...computeAtMs.values())',
   ),
-  one(
+  situationMutant(
     'wrongCutsWithoutEnd',
     'checkpointTurnPostponed',
     'every new round postpones the turns to propose',
-    vote,
+    voteFile,
     'Math.min(round, proposals.roundOf(state.member) + 1)',
     'round',
   ),
 ];
 
-const keeping: readonly Mutant[] = [
-  one(
+const retentionMutants: readonly Mutant[] = [
+  situationMutant(
     'writtenAfterCut',
     'checkpointDropsTail',
     'entries after the cut are dropped',
@@ -120,7 +124,7 @@ const keeping: readonly Mutant[] = [
     '!tombstones.has(place.publisher) && OwnContent.keep(content, place)',
     'false',
   ),
-  one(
+  situationMutant(
     'positionUsedTwice',
     'checkpointLosesEntries',
     'entries that the base lacks are not published again',
@@ -128,7 +132,7 @@ const keeping: readonly Mutant[] = [
     'return lost;',
     'return [];',
   ),
-  one(
+  situationMutant(
     'replayedAcross',
     'checkpointNothingOld',
     'no record counts as passed by a base',
@@ -136,7 +140,7 @@ const keeping: readonly Mutant[] = [
     'this.base?.hasReached(pool, prefixOf(prefix), version) === true',
     'false',
   ),
-  one(
+  situationMutant(
     'coalescedAcross',
     'checkpointNothingVoid',
     'a base record still owns what it had given away',
@@ -144,39 +148,39 @@ const keeping: readonly Mutant[] = [
     ' && claims.every(wasOwned)',
     '',
   ),
-  one(
+  situationMutant(
     'admittedAgain',
     'baseDropsTombstones',
     'a base drops earlier tombstones',
-    fold,
+    foldFile,
     '(previous?.base.tombstones ?? new Tombstones())',
     'new Tombstones()',
   ),
-  one(
+  situationMutant(
     'admittedAgain',
     'baseDropsRevocations',
     'a base drops revocations',
-    fold,
+    foldFile,
     '    default:\n      return true;',
     "    default:\n      return entry.type !== 'revocation';",
   ),
-  one(
+  situationMutant(
     'offForLong',
     'baseDropsMembers',
     'a base drops the announcements of living members',
-    fold,
+    foldFile,
     'sequence >= known',
     'sequence > known',
   ),
-  one(
+  situationMutant(
     'pendingAcross',
     'baseDropsPending',
     'a base drops records that wait for a predecessor',
-    fold,
+    foldFile,
     "status === 'pending' || ",
     '',
   ),
-  one(
+  situationMutant(
     'grantedTwiceAcross',
     'checkpointLeavesOpen',
     'blocks that a base gives to another member stay open',
@@ -186,16 +190,16 @@ const keeping: readonly Mutant[] = [
   ),
 ];
 
-const trusting: readonly Mutant[] = [
-  one(
+const trustMutants: readonly Mutant[] = [
+  situationMutant(
     'sponsorWithNewKeys',
     'checkpointOneWitness',
     'one witness confirms a checkpoint',
-    trust,
+    trustFile,
     'const leastWitnesses = 2;',
     'const leastWitnesses = 1;',
   ),
-  one(
+  situationMutant(
     'sponsorWithKnownKeys',
     'checkpointOwnWitnesses',
     'members that a sponsor admitted count beside it as witnesses',
@@ -203,35 +207,35 @@ const trusting: readonly Mutant[] = [
     'sponsor === undefined || trusted.has(sponsor) ? member : sponsor',
     'member',
   ),
-  one(
+  situationMutant(
     'founderAgainstWorking',
     'checkpointOverGuardians',
     'guardians cannot object to a checkpoint',
-    trust,
+    trustFile,
     'opposed.length < needed && ',
     '',
   ),
-  one(
+  situationMutant(
     'founderAgainstLastOther',
     'checkpointAsIfJoining',
     'a node that no longer has guardians trusts its sponsor, as a joining node does',
-    trust,
+    trustFile,
     'if (epoch === 1)',
     'if (members.every((member) => member === state.member))',
   ),
-  one(
+  situationMutant(
     'sponsorAgainstJoining',
     'checkpointFromAnySponsor',
     'a joining node takes any signed checkpoint',
-    trust,
+    trustFile,
     'offered.independent >= leastWitnesses',
     'true',
   ),
-  one(
+  situationMutant(
     'offeredToAll',
     'checkpointOfferStops',
     'any offered checkpoint stops a node from voting',
-    trust,
+    trustFile,
     'offered !== undefined && isWitnessed(turn, offered)',
     'offered !== undefined',
   ),
@@ -240,7 +244,7 @@ const trusting: readonly Mutant[] = [
     says: 'a peer that changes its report keeps the turn to be downloaded from',
     situation: 'reportsWithoutEnd',
     patches: [
-      { file: notices, search: 'Math.max(known?.askAtMs ?? 0, firstMs)', replace: '0' },
+      { file: noticesFile, search: 'Math.max(known?.askAtMs ?? 0, firstMs)', replace: '0' },
       {
         file: 'cluster/checkpoints/download.ts',
         search: 'if (report !== undefined)',
@@ -248,7 +252,7 @@ const trusting: readonly Mutant[] = [
       },
     ],
   },
-  one(
+  situationMutant(
     'retiredDiskOfTwo',
     'checkpointConfirmsStart',
     'a hello from another generation confirms a start',
@@ -259,7 +263,7 @@ const trusting: readonly Mutant[] = [
 ];
 
 /** L11 excuses votes without a checkpoint only if too many voters are dead. */
-const neverTaken = one(
+const neverAdopted = situationMutant(
   'oneVoterDown',
   'checkpointNeverTaken',
   'a quorum of living members votes for a base, and no member takes it',
@@ -268,4 +272,9 @@ const neverTaken = one(
   'if (false) take(',
 );
 
-export const checkpoints: readonly Mutant[] = [...deciding, ...keeping, ...trusting, neverTaken];
+export const checkpoints: readonly Mutant[] = [
+  ...votingMutants,
+  ...retentionMutants,
+  ...trustMutants,
+  neverAdopted,
+];

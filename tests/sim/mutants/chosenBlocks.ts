@@ -8,7 +8,7 @@ import {
 } from '@hedgerow/core/internal/offline';
 import type { Cluster, SimNode } from '@hedgerow/core/testing';
 import { Random } from '@hedgerow/core/testing/chance';
-import { at, clusterOf, minute, separate, type Testing, wait } from './stage.ts';
+import { cutLink, minute, nodeAt, type Simulator, startCluster, wait } from './stage.ts';
 
 /** 16 blocks, so that the programs use them up. */
 const pool = { name: 'default', prefix: '10.32.0.0/25', blockLength: 29, subnet: 'block' as const };
@@ -22,15 +22,16 @@ const tuning = {
 };
 
 /** A program that requests ranges on a node, and keeps the list of them through the node's crashes. */
-class Program {
+class RangeClient {
   readonly node: SimNode;
   ranges: readonly Piece[] = [];
 
   constructor(node: SimNode) {
     this.node = node;
-    const take = node.take.bind(node);
+    const deliver = node.take.bind(node);
     const choice = () => ({ offlineBlocks: 16, pinsBlocks: true, chosenBlocks: this.ranges });
-    node.take = (input: Input) => take(input.type === 'start' ? { ...input, ...choice() } : input);
+    node.take = (input: Input) =>
+      deliver(input.type === 'start' ? { ...input, ...choice() } : input);
     this.reboot();
   }
 
@@ -77,19 +78,19 @@ class Program {
   }
 }
 
-function stage(all: Testing, seed: number) {
-  const cluster = clusterOf(all, seed, 5, { featureLevels: [5], pools: [pool], tuning });
-  const programs = cluster.nodes.map((node) => new Program(node));
+function setUp(sim: Simulator, seed: number) {
+  const cluster = startCluster(sim, seed, 5, { featureLevels: [5], pools: [pool], tuning });
+  const programs = cluster.nodes.map((node) => new RangeClient(node));
   wait(cluster, minute);
-  return { cluster, programs, last: programs[4] as Program };
+  return { cluster, programs, last: programs[4] as RangeClient };
 }
 
 function cutOff(cluster: Cluster, group: readonly SimNode[]): void {
   for (const other of cluster.nodes.filter((node) => !group.includes(node)))
-    for (const node of group) separate(cluster, node, other);
+    for (const node of group) cutLink(cluster, node, other);
 }
 
-function faultOf(cluster: Cluster, programs: readonly Program[]): string | undefined {
+function findProblem(cluster: Cluster, programs: readonly RangeClient[]): string | undefined {
   const prefixes = programs.flatMap(({ ranges }) => ranges.map(({ prefix }) => prefix));
   if (new Set(prefixes).size < prefixes.length) return `two programs share a range: ${prefixes}`;
   const loser = programs.find(
@@ -99,42 +100,43 @@ function faultOf(cluster: Cluster, programs: readonly Program[]): string | undef
 }
 
 /** A node requests a range while it is cut off, and is forgotten without `--now`. The others then use up the pool. */
-function chosenWhileCutOff(all: Testing): string | undefined {
-  const { cluster, programs, last } = stage(all, 7);
+function chosenWhileCutOff(sim: Simulator): string | undefined {
+  const { cluster, programs, last } = setUp(sim, 7);
   if (!last.request() || !last.prepare()) return 'a connected node got no range';
   cutOff(cluster, [last.node]);
   last.request();
-  all.bury(last.node, 'die');
+  sim.bury(last.node, 'die');
   wait(cluster, minute);
   cluster.tried.add('forget');
-  all.tellForget(at(cluster, 0), last.node.member, false);
+  sim.tellForget(nodeAt(cluster, 0), last.node.member, false);
   wait(cluster, 5 * minute);
   for (let round = 0; round < 5; round += 1)
     for (const program of programs.slice(0, 4)) program.request();
   const count = programs.flatMap(({ ranges }) => ranges).length;
   return (
-    faultOf(cluster, programs) ?? (count === 16 ? undefined : `only ${count} blocks became ranges`)
+    findProblem(cluster, programs) ??
+    (count === 16 ? undefined : `only ${count} blocks became ranges`)
   );
 }
 
 /** A node gets a range while another is off, and then boots alone. */
-function chosenWhileOneIsOff(all: Testing): string | undefined {
-  const { cluster, programs, last } = stage(all, 7);
-  all.bury(at(cluster, 0), 'die');
+function chosenWhileOneIsOff(sim: Simulator): string | undefined {
+  const { cluster, programs, last } = setUp(sim, 7);
+  sim.bury(nodeAt(cluster, 0), 'die');
   wait(cluster, minute);
   if (!last.request()) return 'a node got no range while one of five was off';
   cutOff(cluster, [last.node]);
   last.reboot();
-  return faultOf(cluster, programs);
+  return findProblem(cluster, programs);
 }
 
 /** Programs request and return ranges at random, through reboots, partitions and the reclaim of silent nodes' reserve. */
-function chosenUnderFaults(all: Testing, seed = 7): string | undefined {
-  const { cluster, programs } = stage(all, seed);
+function chosenUnderFaults(sim: Simulator, seed = 7): string | undefined {
+  const { cluster, programs } = setUp(sim, seed);
   const random = new Random(seed, 1);
   const pick = <T>(list: readonly T[]) => list[Math.floor(random.next() * list.length)] as T;
-  const request = (program: Program) => program.request();
-  const actions: ((program: Program) => unknown)[] = [
+  const request = (program: RangeClient) => program.request();
+  const actions: ((program: RangeClient) => unknown)[] = [
     ...Array(6).fill(request),
     (program) => program.keep(program.ranges.slice(1)),
     (program) => program.reboot(),
@@ -146,7 +148,7 @@ function chosenUnderFaults(all: Testing, seed = 7): string | undefined {
   if (!programs.every(request)) return 'a connected node got no range';
   for (let step = 0; step < 60; step += 1) {
     pick(actions)(pick(programs));
-    const fault = faultOf(cluster, programs);
+    const fault = findProblem(cluster, programs);
     if (fault !== undefined) return `step ${step}: ${fault}`;
   }
   return undefined;

@@ -7,7 +7,7 @@ import { allCheckers } from '@hedgerow/core/testing';
 import { sourceCommit } from '../report/commit.ts';
 import { type MutantResult, withMutants } from '../report/protocolMutants.ts';
 import { mutants } from './all.ts';
-import { type Kill, kill } from './kill.ts';
+import { type KillResult, kill } from './kill.ts';
 import type { Mutant } from './types.ts';
 
 const USAGE =
@@ -69,15 +69,15 @@ const events: number[] = [];
 const survivors: string[] = [];
 let killed = 0;
 for (const mutant of chosen) {
-  const found = await hunt(mutant);
-  if (found.message !== undefined) killed += 1;
-  if (found.events !== undefined) events.push(found.events);
-  if (found.message === undefined && mutant.equivalent === undefined) survivors.push(mutant.name);
-  process.stdout.write(`${mutant.name}: ${describeResult(found)} (${mutant.says})\n`);
-  if (values.record) record(mutant, found);
+  const outcome = await runMutant(mutant);
+  if (outcome.message !== undefined) killed += 1;
+  if (outcome.events !== undefined) events.push(outcome.events);
+  if (outcome.message === undefined && mutant.equivalent === undefined) survivors.push(mutant.name);
+  process.stdout.write(`${mutant.name}: ${describeResult(outcome)} (${mutant.says})\n`);
+  if (values.record) record(mutant, outcome);
 }
 
-async function hunt(mutant: Mutant): Promise<Kill> {
+async function runMutant(mutant: Mutant): Promise<KillResult> {
   const options = {
     firstSeed: 0,
     maxSeeds: Number(values.seeds),
@@ -87,19 +87,20 @@ async function hunt(mutant: Mutant): Promise<Kill> {
     ...mutant.runs,
     ...(values.invariant === undefined ? {} : { invariant: values.invariant }),
   };
-  const { seed = 0 } = (values.again && recorded().find(({ name }) => name === mutant.name)) || {};
+  const { seed = 0 } =
+    (values.again && readResults().find(({ name }) => name === mutant.name)) || {};
   if (seed > 0 && !mutant.test && !mutant.situation) {
-    const found = await kill(mutant, { ...options, firstSeed: seed, maxSeeds: 1 });
-    if (found.message !== undefined) return { ...found, seeds: seed + 1 };
+    const outcome = await kill(mutant, { ...options, firstSeed: seed, maxSeeds: 1 });
+    if (outcome.message !== undefined) return { ...outcome, seeds: seed + 1 };
   }
   return kill(mutant, options);
 }
 
-function recorded(): readonly MutantResult[] {
+function readResults(): readonly MutantResult[] {
   return JSON.parse(readFileSync(RESULTS, 'utf8'));
 }
 
-function describeResult({ message, seeds, situation, invariant, events }: Kill): string {
+function describeResult({ message, seeds, situation, invariant, events }: KillResult): string {
   if (message === undefined) return `survived ${situation ?? `${seeds} seeds`}`;
   if (situation !== undefined) return `situation ${situation}: ${message}`;
   if (seeds === 0) return 'its unit test fails';
@@ -107,15 +108,15 @@ function describeResult({ message, seeds, situation, invariant, events }: Kill):
 }
 
 /** In the order of the list of mutants; what is no mutant any more goes. */
-function record({ name, says, equivalent }: Mutant, found: Kill): void {
-  const before = recorded();
+function record({ name, says, equivalent }: Mutant, outcome: KillResult): void {
+  const before = readResults();
   const known = new Map<string, unknown>(before.map((each) => [each.name, each]));
   // Shrinking takes most of the time, so a run without it keeps the last length.
-  const last = found.seed === undefined ? undefined : before.find((each) => each.name === name);
-  const events = found.events ?? last?.events;
+  const last = outcome.seed === undefined ? undefined : before.find((each) => each.name === name);
+  const events = outcome.events ?? last?.events;
   // A stack trace has only the paths of temporary files.
-  const message = found.message?.split('\n    at ')[0];
-  const result = { name, says, equivalent, ...found, message, events, commit };
+  const message = outcome.message?.split('\n    at ')[0];
+  const result = { name, says, equivalent, ...outcome, message, events, commit };
   known.set(name, { ...result, mutant: undefined });
   const results = mutants.flatMap((each) => known.get(each.name) ?? []);
   const text = `${JSON.stringify(results, undefined, 2)}\n`;

@@ -1,11 +1,11 @@
 // Breakages of coalescing.
-import { type Mutant, mutant, shownIn } from './types.ts';
+import { type Mutant, mutant, withSituation } from './types.ts';
 
-const due = 'cluster/exchange/compaction.ts';
-const pure = 'estate/coalesce.ts';
+const compactionFile = 'cluster/exchange/compaction.ts';
+const coalesceFile = 'estate/coalesce.ts';
 
-export const coalescing: readonly Mutant[] = [
-  shownIn(
+export const coalescingMutants: readonly Mutant[] = [
+  withSituation(
     'heirCoalesces',
     mutant(
       'coalesceNever',
@@ -15,22 +15,22 @@ export const coalescing: readonly Mutant[] = [
       '',
     ),
   ),
-  shownIn(
+  withSituation(
     'heirCoalesces',
     mutant(
       'coalesceForever',
       'a prefix of one piece is coalesced again',
-      pure,
+      coalesceFile,
       'const mostPieces = 2;',
       'const mostPieces = 0;',
     ),
   ),
-  shownIn(
+  withSituation(
     'heirCoalesces',
     mutant(
       'coalesceUnpublished',
       'the new record is not kept for publication',
-      pure,
+      coalesceFile,
       '...toPublish(estate, [record])',
       '...estate',
     ),
@@ -40,21 +40,21 @@ export const coalescing: readonly Mutant[] = [
     says: 'blocks in hold-down are coalesced too',
     situation: 'heirCoalesces',
     patches: [
-      { file: pure, search: "({ use }) => use !== 'resting'", replace: '() => true' },
-      { file: pure, search: "({ use }) => use === 'resting'", replace: '() => false' },
+      { file: coalesceFile, search: "({ use }) => use !== 'resting'", replace: '() => true' },
+      { file: coalesceFile, search: "({ use }) => use === 'resting'", replace: '() => false' },
     ],
   },
-  shownIn(
+  withSituation(
     'oneGuardianIsOld',
     mutant(
       'coalesceWithOld',
       'one upgraded guardian is enough to coalesce',
-      due,
+      compactionFile,
       'guardians.every(',
       'guardians.some(',
     ),
   ),
-  shownIn(
+  withSituation(
     'guardianBecomesOld',
     mutant(
       'coalesceAfterMove',
@@ -69,11 +69,15 @@ export const coalescing: readonly Mutant[] = [
     says: 'a coalescing applies although the holdings have changed',
     situation: 'reclaimedMeanwhile',
     patches: [
-      { file: pure, search: '!isFilled || ', replace: '' },
-      { file: pure, search: 'if (id !== recordId(', replace: 'if (false && id !== recordId(' },
+      { file: coalesceFile, search: '!isFilled || ', replace: '' },
+      {
+        file: coalesceFile,
+        search: 'if (id !== recordId(',
+        replace: 'if (false && id !== recordId(',
+      },
     ],
   },
-  shownIn(
+  withSituation(
     'decidedUnknown',
     mutant(
       'coalesceForgotten',
@@ -83,22 +87,22 @@ export const coalescing: readonly Mutant[] = [
       'each',
     ),
   ),
-  shownIn(
+  withSituation(
     'fragmentIsDisputed',
     mutant(
       'coalesceDisputed',
       'disputed holdings are coalesced with their neighbors',
-      due,
+      compactionFile,
       'return shown?.record === record && !shown.disputed;',
       'return true;',
     ),
   ),
-  shownIn(
+  withSituation(
     'aloneAndRestored',
     mutant(
       'coalesceAlone',
       'a node without guardians coalesces',
-      due,
+      compactionFile,
       '  if (isKeptAlone(state)) return false;\n',
       '',
     ),

@@ -1,93 +1,93 @@
 // Mutants of the detection of clones, and of the confirmation of copied state directories.
-import { type Mutant, mutant, shownIn } from './types.ts';
+import { type Mutant, mutant, withSituation } from './types.ts';
 
-const clones = 'cluster/register/clones.ts';
-const unconfirmed = 'cluster/register/unconfirmed.ts';
-const copied = 'cluster/register/copied.ts';
+const clonesFile = 'cluster/register/clones.ts';
+const unconfirmedFile = 'cluster/register/unconfirmed.ts';
+const copiedFile = 'cluster/register/copied.ts';
 
 /** Each shows in a situation of `copying.ts` or `edgeSites.ts`. */
-export const copies: readonly Mutant[] = [
-  shownIn(
+export const copyMutants: readonly Mutant[] = [
+  withSituation(
     'cloneOfTwo',
     mutant(
       'cloneUnreported',
       'no peer reports the clone of a member without guardians',
-      clones,
+      clonesFile,
       'if (first === start) return;',
       'if (start) return;',
     ),
   ),
-  shownIn(
+  withSituation(
     'cloneRestartsAlone',
     mutant(
       'cloneForgets',
       'a restart ends the quarantine of a clone',
-      unconfirmed,
+      unconfirmedFile,
       'if (isClone) awaitOperator',
       'if (false) awaitOperator',
     ),
   ),
-  shownIn(
+  withSituation(
     'cloneMissesNews',
     mutant(
       'guardiansForgetClone',
       'guardians do not store a disowned start',
-      clones,
+      clonesFile,
       '  remember(turn, statement);',
       '',
     ),
   ),
-  shownIn(
+  withSituation(
     'cloneMissesNews',
     mutant(
       'cloneWithoutPast',
       'a clone escapes by restarting before it is told',
-      clones,
+      clonesFile,
       '[...earlierStarts, bootNonce]',
       '[bootNonce]',
     ),
   ),
-  shownIn(
+  withSituation(
     'cloneMissesNews',
     mutant(
       'adoptionInVain',
       'starts from before an adoption still count',
-      clones,
+      clonesFile,
       ', adoptedAt: bootNonce',
       '',
     ),
   ),
-  shownIn(
+  withSituation(
     'falselyDisowned',
     mutant(
       'disownedUnsigned',
       'any member can disown a start of another',
-      clones,
+      clonesFile,
       ' || !isSigned(turn, statement)',
       '',
     ),
   ),
-  shownIn(
+  withSituation(
     'restoredWithLateWitness',
     mutant(
       'copyPromises',
       'one of three guardians promises from a restored disk',
-      copied,
+      copiedFile,
       "ask.type === 'accept' || others.length === 0",
       'true',
     ),
   ),
-  shownIn(
+  withSituation(
     'allThreeMoved',
     mutant(
       'copiesWaitForever',
       'guardians that moved together wait for each other',
-      copied,
+      copiedFile,
       'copied.greeted.get(each) === true',
       'false',
     ),
   ),
-  shownIn(
+  withSituation(
     'oneOfThreeMoved',
     mutant(
       'rewriteWithoutValue',
@@ -97,7 +97,7 @@ export const copies: readonly Mutant[] = [
       '',
     ),
   ),
-  shownIn(
+  withSituation(
     'copyIsCutOff',
     mutant(
       'copyOpensOffline',
@@ -107,37 +107,37 @@ export const copies: readonly Mutant[] = [
       'if (false)',
     ),
   ),
-  shownIn(
+  withSituation(
     'twoNewMachineIds',
     mutant(
       'movedDiskVotes',
       'peers confirm a disk whose machine id changed',
-      copied,
+      copiedFile,
       ' || copied.needsOperator ||',
       ' ||',
     ),
   ),
-  shownIn(
+  withSituation(
     'twoNewMachineIds',
     mutant(
       'movedDiskDiscardsVotes',
       'a changed machine id ends the stored votes',
-      clones,
+      clonesFile,
       '  clones.record = input.clones ?? clones.record;',
       "  clones.record = input.clones ?? clones.record;\n  if (input.suspicion) feedAll(turn, { type: 'suspect', reason: 'moved' });",
     ),
   ),
-  shownIn(
+  withSituation(
     'newMachineIdsUnnoticed',
     mutant(
       'movedGuardianStays',
       'owners keep a guardian that awaits an operator',
-      clones,
+      clonesFile,
       'message.awaitsOperator === true',
       'false',
     ),
   ),
-  shownIn(
+  withSituation(
     'newMachineIdCutOff',
     mutant(
       'movedDiskLosesOffline',
@@ -147,22 +147,22 @@ export const copies: readonly Mutant[] = [
       '',
     ),
   ),
-  shownIn(
+  withSituation(
     'doubtedOnce',
     mutant(
       'suspicionForgotten',
       'a disk counts as confirmed once the evidence is gone',
-      unconfirmed,
+      unconfirmedFile,
       'input.isCopied || isUnconfirmed',
       'input.isCopied',
     ),
   ),
-  shownIn(
+  withSituation(
     'adoptedCloneIsOutdated',
     mutant(
       'adoptedCloneTrusted',
       'an adopted clone votes without its peers',
-      clones,
+      clonesFile,
       'wasClone && {',
       'false && {',
     ),

@@ -2,11 +2,11 @@
 import type { Cluster, SimNode } from '@hedgerow/core/testing';
 import { checkCordonGuardians } from '../../../packages/node-agent/src/testing/drains/checkers.ts';
 import { managerOf } from '../../../packages/node-agent/src/testing/drains/manager.ts';
-import { drainable, guardiansOf, usesOf } from './draining.ts';
-import { at, minute, type Testing, wait } from './stage.ts';
+import { drainCluster, guardianNames, holdingUses } from './draining.ts';
+import { minute, nodeAt, type Simulator, wait } from './stage.ts';
 
 /** Starts a container on each node, and names the first node on which none starts. */
-function startOn(cluster: Cluster, nodes: readonly SimNode[]): string | undefined {
+function checkContainersStart(cluster: Cluster, nodes: readonly SimNode[]): string | undefined {
   for (const { containers } of nodes) containers.add();
   wait(cluster, 6_000);
   const stopped = nodes.find(({ containers }) => containers.running.length === 0);
@@ -14,8 +14,8 @@ function startOn(cluster: Cluster, nodes: readonly SimNode[]): string | undefine
 }
 
 /** Three nodes are cordoned for an upgrade. The first new node joins and dies, and its Node is deleted only later. */
-export function firstSuccessorDies(testing: Testing): string | undefined {
-  const cluster = drainable(testing, 3);
+export function firstSuccessorDies(testing: Simulator): string | undefined {
+  const cluster = drainCluster(testing, 3);
   const [manager, old] = [managerOf(cluster), [...cluster.nodes]];
   manager.cordon(...old);
   const successor = cluster.addNode();
@@ -25,40 +25,40 @@ export function firstSuccessorDies(testing: Testing): string | undefined {
   if (weakened !== undefined) return weakened;
   testing.bury(successor, 'die');
   wait(cluster, 5_000);
-  const stopped = startOn(cluster, old);
+  const stopped = checkContainersStart(cluster, old);
   manager.delete(successor);
   manager.restore(...old);
   wait(cluster, minute);
-  if (cluster.nodes.some((node) => guardiansOf(node) !== 'n0 n1 n2'))
+  if (cluster.nodes.some((node) => guardianNames(node) !== 'n0 n1 n2'))
     return 'a register still depends on the dead node';
   return stopped ?? cluster.violation?.message;
 }
 
 /** Two of three nodes are cordoned, and one restarts its agent. They are then switched off in turn, and deleted together. */
-export function cordonedGoInTurn(testing: Testing): string | undefined {
-  const cluster = drainable(testing, 3);
-  const [manager, going] = [managerOf(cluster), [at(cluster, 1), at(cluster, 2)]];
-  manager.cordon(...going);
+export function cordonedGoInTurn(testing: Simulator): string | undefined {
+  const cluster = drainCluster(testing, 3);
+  const [manager, cordoned] = [managerOf(cluster), [nodeAt(cluster, 1), nodeAt(cluster, 2)]];
+  manager.cordon(...cordoned);
   wait(cluster, 5_000);
-  at(cluster, 2).crash('stop', false);
+  nodeAt(cluster, 2).crash('stop', false);
   wait(cluster, 2_000);
-  if (guardiansOf(at(cluster, 0)) !== 'n0 n1 n2') return "an agent's restart shrinks a set";
-  at(cluster, 2).start();
-  for (const node of going) {
+  if (guardianNames(nodeAt(cluster, 0)) !== 'n0 n1 n2') return "an agent's restart shrinks a set";
+  nodeAt(cluster, 2).start();
+  for (const node of cordoned) {
     wait(cluster, minute);
     testing.bury(node, 'die');
   }
-  manager.delete(...going);
+  manager.delete(...cordoned);
   wait(cluster, 6 * minute);
-  if (at(cluster, 0).replica?.present.size !== 1) return 'the deleted nodes are not forgotten';
-  return startOn(cluster, [at(cluster, 0)]) ?? cluster.violation?.message;
+  if (nodeAt(cluster, 0).replica?.present.size !== 1) return 'the deleted nodes are not forgotten';
+  return checkContainersStart(cluster, [nodeAt(cluster, 0)]) ?? cluster.violation?.message;
 }
 
 /** One node stays and one is cordoned, while an autoscaler removes the three others at once. */
-export function taintedBesideCordoned(testing: Testing): string | undefined {
-  const cluster = drainable(testing, 5);
+export function taintedBesideCordoned(testing: Simulator): string | undefined {
+  const cluster = drainCluster(testing, 5);
   const [manager, tainted] = [managerOf(cluster), cluster.nodes.slice(1, 4)];
-  manager.cordon(at(cluster, 4));
+  manager.cordon(nodeAt(cluster, 4));
   wait(cluster, 2_000);
   manager.drain(...tainted);
   wait(cluster, 2_000);
@@ -66,7 +66,10 @@ export function taintedBesideCordoned(testing: Testing): string | undefined {
   for (const node of tainted) testing.bury(node, 'die');
   manager.delete(...tainted);
   wait(cluster, 6 * minute);
-  if (tainted.some((node) => usesOf(node) !== '') || at(cluster, 0).replica?.present.size !== 2)
+  if (
+    tainted.some((node) => holdingUses(node) !== '') ||
+    nodeAt(cluster, 0).replica?.present.size !== 2
+  )
     return 'the deleted nodes are not forgotten';
   return weakened ?? cluster.violation?.message;
 }

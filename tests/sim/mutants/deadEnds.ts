@@ -1,13 +1,13 @@
 // Situations that once had no way out, or no advice that led there. Each ends with an operator who follows the advice of `status`.
 import type { Cluster, SimNode } from '@hedgerow/core/testing';
-import { lose } from './grantStage.ts';
-import { at, clusterOf, forget, minute, type Testing, wait } from './stage.ts';
+import { dropInputs } from './grantStage.ts';
+import { forget, minute, nodeAt, type Simulator, startCluster, wait } from './stage.ts';
 
 /** The machines fail permanently, even if registers lose their quorum. */
-export function kill(all: Testing, nodes: readonly SimNode[]): void {
+export function kill(sim: Simulator, nodes: readonly SimNode[]): void {
   for (const node of nodes) {
     node.cluster.tried.add('dieBeyond');
-    all.bury(node, 'die');
+    sim.bury(node, 'die');
   }
 }
 
@@ -24,8 +24,8 @@ function ownsInView(viewer: SimNode, { member }: SimNode): boolean {
 }
 
 /** What is still wrong after the operator's work. Every running node must start a container then. */
-export function afterAdvice(all: Testing, cluster: Cluster): string | undefined {
-  all.followAdvice(cluster);
+export function checkAfterAdvice(sim: Simulator, cluster: Cluster): string | undefined {
+  sim.followAdvice(cluster);
   const running = cluster.nodes.filter(({ isUp }) => isUp);
   for (const { containers } of running) containers.add();
   wait(cluster, minute);
@@ -34,76 +34,76 @@ export function afterAdvice(all: Testing, cluster: Cluster): string | undefined 
 }
 
 /** Five nodes lose power and three return. None has a quorum, although the registers of the other two have one. */
-function threeOfFive(all: Testing): string | undefined {
-  const cluster = clusterOf(all, 1, 5);
-  kill(all, cluster.nodes.slice(3));
+function threeOfFive(sim: Simulator): string | undefined {
+  const cluster = startCluster(sim, 1, 5);
+  kill(sim, cluster.nodes.slice(3));
   powerCycle(cluster.nodes.slice(0, 3));
-  return afterAdvice(all, cluster);
+  return checkAfterAdvice(sim, cluster);
 }
 
 /** One machine dies. Nothing waits for it, but its open blocks stay unused until it is forgotten. */
-function oneDies(all: Testing): string | undefined {
-  const cluster = clusterOf(all, 2, 6);
-  kill(all, [at(cluster, 4)]);
-  return afterAdvice(all, cluster);
+function oneDies(sim: Simulator): string | undefined {
+  const cluster = startCluster(sim, 2, 6);
+  kill(sim, [nodeAt(cluster, 4)]);
+  return checkAfterAdvice(sim, cluster);
 }
 
 /** A member is sealed for an heir without a quorum. Then the heir dies, and the sealed register has no quorum either. */
-function sealedAndLost(all: Testing): string | undefined {
-  const cluster = clusterOf(all, 3, 5);
-  const [heir, witness, sealed] = [at(cluster, 0), at(cluster, 1), at(cluster, 3)];
-  kill(all, [sealed, at(cluster, 4)]);
+function sealedAndLost(sim: Simulator): string | undefined {
+  const cluster = startCluster(sim, 3, 5);
+  const [heir, witness, sealed] = [nodeAt(cluster, 0), nodeAt(cluster, 1), nodeAt(cluster, 3)];
+  kill(sim, [sealed, nodeAt(cluster, 4)]);
   wait(cluster, minute);
   forget(cluster, sealed, false);
   wait(cluster, 3 * minute);
   if (!witness.replica?.registers.isGone(sealed.member) || !ownsInView(witness, sealed))
     return 'the situation does not come about: no space waits in a sealed register';
-  kill(all, [heir]);
+  kill(sim, [heir]);
   wait(cluster, minute);
   // This restores every quorum, so afterwards only the sealed member's space calls for advice.
   cluster.tried.add('forgetUnsafe');
-  all.tellGiveUp(witness, [heir.member, at(cluster, 4).member]);
+  sim.tellGiveUp(witness, [heir.member, nodeAt(cluster, 4).member]);
   wait(cluster, 3 * minute);
-  return afterAdvice(all, cluster);
+  return checkAfterAdvice(sim, cluster);
 }
 
 /**
  * The heir of a census dies, and all others lose power before they have flushed its records. Their views still show the
  * force-forgotten members as owners. Nightly seed 1040002063 first showed this.
  */
-function heirLostWithItsRecords(all: Testing): string | undefined {
-  const cluster = clusterOf(all, 4, 6);
-  const [heir, witness] = [at(cluster, 0), at(cluster, 1)];
+function heirLostWithItsRecords(sim: Simulator): string | undefined {
+  const cluster = startCluster(sim, 4, 6);
+  const [heir, witness] = [nodeAt(cluster, 0), nodeAt(cluster, 1)];
   const lost = cluster.nodes.slice(3);
-  kill(all, lost);
+  kill(sim, lost);
   wait(cluster, minute);
   cluster.tried.add('forgetUnsafe');
-  all.tellGiveUp(
+  sim.tellGiveUp(
     heir,
     lost.map(({ member }) => member),
   );
   for (let ms = 0; ms < minute && heir.forgotten.length === 0; ms += 1) wait(cluster, 1);
   wait(cluster, 20);
-  kill(all, [heir]);
-  powerCycle([witness, at(cluster, 2)]);
+  kill(sim, [heir]);
+  powerCycle([witness, nodeAt(cluster, 2)]);
   wait(cluster, minute);
   if (heir.forgotten[0]?.outcome !== 'done' || !lost.some((node) => ownsInView(witness, node)))
     return 'the situation does not come about: no record of the census is lost';
-  return afterAdvice(all, cluster);
+  return checkAfterAdvice(sim, cluster);
 }
 
 /**
  * Three members shrink to two, so each stores its own register again. One accepts a grant and is rolled back to before that: it
  * never finishes starting, and no alarm is raised. Nightly seed 4250000054 first showed this.
  */
-function rolledBackWithoutGuardians(all: Testing): string | undefined {
-  const cluster = clusterOf(all, 5, 3);
-  const [node, leaver] = [at(cluster, 1), at(cluster, 2)];
+function rolledBackWithoutGuardians(sim: Simulator): string | undefined {
+  const cluster = startCluster(sim, 5, 3);
+  const [node, leaver] = [nodeAt(cluster, 1), nodeAt(cluster, 2)];
   cluster.tried.add('leave');
   leaver.isLeaving = true;
   leaver.take({ type: 'leave' });
   wait(cluster, 5 * minute);
-  const accepted = (): number => node.disk.register.estate.in[at(cluster, 0).member] ?? 0;
+  const accepted = (): number => node.disk.register.estate.in[nodeAt(cluster, 0).member] ?? 0;
   const [before, writes] = [accepted(), node.disk.history.length];
   for (let tries = 0; tries < 100 && accepted() === before; tries += 1) {
     node.take({ type: 'wanted', pool: 'default' });
@@ -118,16 +118,16 @@ function rolledBackWithoutGuardians(all: Testing): string | undefined {
   wait(cluster, minute);
   if (node.state?.booted !== false || node.state.quarantined)
     return 'the situation does not come about: the node does not wait';
-  return afterAdvice(all, cluster);
+  return checkAfterAdvice(sim, cluster);
 }
 
 /**
  * Two of a leaving node's four guardians stop voting, and one of them leaves too. That one keeps running, because the node cannot
  * replace it. The node needs a force-forget that names it, and has nothing else to wait for once its register is back.
  */
-function departedGuardianRuns(all: Testing): string | undefined {
-  const cluster = clusterOf(all, 6, 8);
-  const owner = at(cluster, 1);
+function departedGuardianRuns(sim: Simulator): string | undefined {
+  const cluster = startCluster(sim, 6, 8);
+  const owner = nodeAt(cluster, 1);
   const { epoch, members } = owner.disk.register.estate.guardians;
   const lost = members.slice(0, 2).flatMap(({ member }) => cluster.nodesOf(member));
   const key = `${owner.member} ${epoch}`;
@@ -149,14 +149,14 @@ function departedGuardianRuns(all: Testing): string | undefined {
   if (!leaver.isUp || !owner.replica?.registers.isGone(leaver.member))
     return 'the situation does not come about: no guardian runs after it has left';
   // The census gives the register back first. Its last round is slow, so the node is ready to leave before that ends.
-  let backMs: number | undefined;
-  lose(owner, (input) => {
+  let restoredAtMs: number | undefined;
+  dropInputs(owner, (input) => {
     if (owner.state?.booted !== true) return false;
-    backMs ??= cluster.nowMs;
+    restoredAtMs ??= cluster.nowMs;
     const isAnswer = input.type === 'message' && input.message.type === 'censusAnswer';
-    return isAnswer && cluster.nowMs < backMs + 10_000;
+    return isAnswer && cluster.nowMs < restoredAtMs + 10_000;
   });
-  all.followAdvice(cluster);
+  sim.followAdvice(cluster);
   if (cluster.violation !== undefined) return cluster.violation.message;
   const result = owner.forgotten.at(-1);
   if (result?.outcome !== 'done')
@@ -166,13 +166,13 @@ function departedGuardianRuns(all: Testing): string | undefined {
 }
 
 /** Both members of a cluster of two restart. Each needs the other's confirmation, so L2 must not exempt either. */
-function pairRestarts(all: Testing): string | undefined {
-  const cluster = clusterOf(all, 7, 2);
+function pairRestarts(sim: Simulator): string | undefined {
+  const cluster = startCluster(sim, 7, 2);
   powerCycle(cluster.nodes);
   wait(cluster, minute);
   for (const node of cluster.nodes) node.take({ type: 'wanted', pool: 'default' });
   wait(cluster, minute);
-  return all
+  return sim
     .allCheckers()
     .filter(({ invariant }) => invariant === 'L2')
     .map((checker) => checker.settled?.(cluster))

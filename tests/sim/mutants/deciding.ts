@@ -5,110 +5,112 @@ import {
   propose,
 } from '../../../packages/core/src/testing/events/falseCheckpoints.ts';
 import {
-  absent,
-  age,
-  agreed,
-  baseOf,
-  checkpointing,
+  advanceGenerations,
+  checkpointCluster,
+  computeBase,
   cutOff,
   fillLogs,
   generationOf,
+  healAndCheck,
   neverDueEntries,
+  setupFailed,
   supportersOf,
 } from './checkpointStage.ts';
-import { deafen, play } from './ruled.ts';
-import { at, minute, type Testing, wait } from './stage.ts';
+import { blockReplication, playEvent } from './ruled.ts';
+import { minute, nodeAt, type Simulator, wait } from './stage.ts';
 
 /** A member proposes bases with one false row of each kind, in ever higher rounds. The others make a true checkpoint. */
-function falseRows(all: Testing): string | undefined {
-  const cluster = checkpointing(all, 5);
-  const byzantine = at(cluster, 1);
-  const base = baseOf(byzantine);
+function falseRows(sim: Simulator): string | undefined {
+  const cluster = checkpointCluster(sim, 5);
+  const byzantine = nodeAt(cluster, 1);
+  const base = computeBase(byzantine);
   for (let kind = 0; kind < 4; kind += 1)
     propose(byzantine, cluster.nodes, falsifyCheckpoint(base, byzantine, kind), {
       round: kind + 1,
     });
   wait(cluster, minute);
   if (cluster.violation !== undefined) return cluster.violation.message;
-  return age(at(cluster, 0), 1) ? agreed(cluster) : 'false proposals stop checkpoints';
+  return advanceGenerations(nodeAt(cluster, 0), 1)
+    ? healAndCheck(cluster)
+    : 'false proposals stop checkpoints';
 }
 
 /** Every 3 s, and after every other proposal, a member proposes a false base in a higher round. */
-function wrongCutsWithoutEnd(all: Testing): string | undefined {
-  const cluster = checkpointing(all, 5);
-  const byzantine = at(cluster, 1);
-  const base = baseOf(byzantine);
+function wrongCutsWithoutEnd(sim: Simulator): string | undefined {
+  const cluster = checkpointCluster(sim, 5);
+  const byzantine = nodeAt(cluster, 1);
+  const base = computeBase(byzantine);
   const before = generationOf(byzantine);
-  for (let step = 0, own = 0; step < 1_500; step += 1) {
+  for (let step = 0, ownRound = 0; step < 1_500; step += 1) {
     const highest = byzantine.replica?.proposals?.all()[0]?.round ?? 0;
-    if (step % 30 === 0 || highest > own) {
-      own = highest + 1;
-      propose(byzantine, cluster.nodes, falsifyCheckpoint(base, byzantine, 3 + 4 * own), {
-        round: own,
+    if (step % 30 === 0 || highest > ownRound) {
+      ownRound = highest + 1;
+      propose(byzantine, cluster.nodes, falsifyCheckpoint(base, byzantine, 3 + 4 * ownRound), {
+        round: ownRound,
         signs: 'nothing',
       });
     }
     wait(cluster, 100);
-    if (generationOf(at(cluster, 0)) > before) return cluster.violation?.message;
+    if (generationOf(nodeAt(cluster, 0)) > before) return cluster.violation?.message;
   }
   return 'false proposals keep a true one from being decided';
 }
 
 /** One member proposes a false base, and a moment later another proposes a true one. */
-function wrongCutFirst(all: Testing): string | undefined {
-  const cluster = checkpointing(all, 5, neverDueEntries);
-  const [byzantine, other] = [at(cluster, 1), at(cluster, 2)];
-  propose(byzantine, cluster.nodes, falsifyCheckpoint(baseOf(byzantine), byzantine, 0), {
+function wrongCutFirst(sim: Simulator): string | undefined {
+  const cluster = checkpointCluster(sim, 5, neverDueEntries);
+  const [byzantine, other] = [nodeAt(cluster, 1), nodeAt(cluster, 2)];
+  propose(byzantine, cluster.nodes, falsifyCheckpoint(computeBase(byzantine), byzantine, 0), {
     round: 1,
     signs: 'nothing',
   });
   wait(cluster, 1_000);
-  propose(other, cluster.nodes, baseOf(other), { round: 2, signs: 'nothing' });
+  propose(other, cluster.nodes, computeBase(other), { round: 2, signs: 'nothing' });
   wait(cluster, 3_000);
   return generationOf(other) > 0 ? undefined : 'a wrong cut delays the proposal of another member';
 }
 
 /** Of five members, a Byzantine member votes with each half of the others for another base. */
-function votesWithBothSides(all: Testing): string | undefined {
-  const cluster = checkpointing(all, 5, neverDueEntries);
-  const byzantine = at(cluster, 4);
+function votesWithBothSides(sim: Simulator): string | undefined {
+  const cluster = checkpointCluster(sim, 5, neverDueEntries);
+  const byzantine = nodeAt(cluster, 4);
   const sides = [cluster.nodes.slice(0, 2), cluster.nodes.slice(2, 4)];
   byzantine.crash('test', false);
   cutOff(cluster, ...cluster.nodes.slice(0, 2));
-  fillLogs(at(cluster, 0));
+  fillLogs(nodeAt(cluster, 0));
   for (const [index, side] of sides.entries())
-    propose(byzantine, side, baseOf(at(cluster, 2 * index)), { round: 1, signs: 'vote' });
+    propose(byzantine, side, computeBase(nodeAt(cluster, 2 * index)), { round: 1, signs: 'vote' });
   wait(cluster, minute);
-  if (supportersOf(byzantine, 1).length !== 2) return cluster.violation?.message ?? absent;
-  return agreed(cluster);
+  if (supportersOf(byzantine, 1).length !== 2) return cluster.violation?.message ?? setupFailed;
+  return healAndCheck(cluster);
 }
 
 /** A Byzantine member proposes a second base in the round of the first, which has too little support. */
-function twoInOneRound(all: Testing): string | undefined {
-  const cluster = checkpointing(all, 5, neverDueEntries);
-  const [node, byzantine] = [at(cluster, 0), at(cluster, 4)];
+function twoInOneRound(sim: Simulator): string | undefined {
+  const cluster = checkpointCluster(sim, 5, neverDueEntries);
+  const [node, byzantine] = [nodeAt(cluster, 0), nodeAt(cluster, 4)];
   cutOff(cluster, node);
   for (let count = 0; count < 2; count += 1) {
-    propose(byzantine, [node], baseOf(node), { round: 1 });
+    propose(byzantine, [node], computeBase(node), { round: 1 });
     wait(cluster, minute);
   }
   const { length } = supportersOf(byzantine, 1);
-  return [absent, undefined, 'a member supports two bases in one round'][length];
+  return [setupFailed, undefined, 'a member supports two bases in one round'][length];
 }
 
 /**
  * Two of four members have voted. The Byzantine member keeps its vote back, with which their base is decided, and
  * proposes another.
  */
-function voteKeptBack(all: Testing): string | undefined {
-  const cluster = checkpointing(all, 4, neverDueEntries);
-  const [one, other, byzantine] = [at(cluster, 0), at(cluster, 1), at(cluster, 3)];
+function voteKeptBack(sim: Simulator): string | undefined {
+  const cluster = checkpointCluster(sim, 4, neverDueEntries);
+  const [one, other, byzantine] = [nodeAt(cluster, 0), nodeAt(cluster, 1), nodeAt(cluster, 3)];
   byzantine.crash('test', false);
   cutOff(cluster, one, other);
-  propose(byzantine, [one, other], baseOf(one), { round: 1 });
+  propose(byzantine, [one, other], computeBase(one), { round: 1 });
   wait(cluster, minute);
-  if (one.replica?.proposals?.all()[0]?.votes.size !== 2) return absent;
-  propose(byzantine, [one, other], baseOf(one), { round: 2 });
+  if (one.replica?.proposals?.all()[0]?.votes.size !== 2) return setupFailed;
+  propose(byzantine, [one, other], computeBase(one), { round: 2 });
   wait(cluster, minute);
   return supportersOf(byzantine, 2).length > 0
     ? 'members leave a base that may be decided'
@@ -116,30 +118,32 @@ function voteKeptBack(all: Testing): string | undefined {
 }
 
 /** Three of five members support one base and the fourth another, while the fifth is dead. */
-function splitBesideDead(all: Testing): string | undefined {
-  const cluster = checkpointing(all, 5);
-  const [first, odd, dead] = [at(cluster, 0), at(cluster, 3), at(cluster, 4)];
+function splitBesideDead(sim: Simulator): string | undefined {
+  const cluster = checkpointCluster(sim, 5);
+  const [first, dissenter, dead] = [nodeAt(cluster, 0), nodeAt(cluster, 3), nodeAt(cluster, 4)];
   const before = generationOf(first);
   dead.crash('test', false);
-  cutOff(cluster, odd);
-  for (const side of [cluster.nodes.slice(0, 3), [odd]]) {
+  cutOff(cluster, dissenter);
+  for (const side of [cluster.nodes.slice(0, 3), [dissenter]]) {
     fillLogs(side[0] ?? first);
-    propose(dead, side, baseOf(side[0] ?? first), { round: 1, signs: 'nothing' });
+    propose(dead, side, computeBase(side[0] ?? first), { round: 1, signs: 'nothing' });
   }
   wait(cluster, 1_000);
-  if (generationOf(first) > before) return absent;
-  return agreed(cluster) ?? (generationOf(first) > before ? undefined : 'no round follows a split');
+  if (generationOf(first) > before) return setupFailed;
+  return (
+    healAndCheck(cluster) ?? (generationOf(first) > before ? undefined : 'no round follows a split')
+  );
 }
 
 /**
  * A Byzantine member proposes the cut of a node that was off while a member joined, or while most entries were written.
  */
-function earlyCut(all: Testing, isJoin: boolean): string | undefined {
-  const cluster = checkpointing(all, 5, neverDueEntries);
-  const byzantine = at(cluster, 4);
-  const base = baseOf(byzantine);
+function earlyCut(sim: Simulator, isJoin: boolean): string | undefined {
+  const cluster = checkpointCluster(sim, 5, neverDueEntries);
+  const byzantine = nodeAt(cluster, 4);
+  const base = computeBase(byzantine);
   if (isJoin) cluster.addNode().start();
-  else for (let count = 0; count < 3; count += 1) fillLogs(at(cluster, 0));
+  else for (let count = 0; count < 3; count += 1) fillLogs(nodeAt(cluster, 0));
   wait(cluster, 30_000);
   propose(byzantine, cluster.nodes, base, { round: 1 });
   wait(cluster, minute);
@@ -148,51 +152,51 @@ function earlyCut(all: Testing, isJoin: boolean): string | undefined {
 }
 
 /** A Byzantine member proposes a cut that has only the losing record of a dispute that an authority has resolved. */
-function cutBeforeRuling(all: Testing): string | undefined {
-  const cluster = checkpointing(all, 5, neverDueEntries);
-  const [byzantine, one, other] = [at(cluster, 4), at(cluster, 1), at(cluster, 2)];
-  const unblockers = [one, other].map(deafen);
-  play(all, cluster, 'equivocate', byzantine.index, one.index, other.index);
+function cutBeforeRuling(sim: Simulator): string | undefined {
+  const cluster = checkpointCluster(sim, 5, neverDueEntries);
+  const [byzantine, one, other] = [nodeAt(cluster, 4), nodeAt(cluster, 1), nodeAt(cluster, 2)];
+  const unblockers = [one, other].map(blockReplication);
+  playEvent(sim, cluster, 'equivocate', byzantine.index, one.index, other.index);
   wait(cluster, 1_000);
-  const bases = [one, other].map(baseOf);
+  const bases = [one, other].map(computeBase);
   for (const unblock of unblockers) unblock();
   wait(cluster, minute);
-  play(all, cluster, 'rule', 0, 0);
+  playEvent(sim, cluster, 'rule', 0, 0);
   wait(cluster, minute);
-  const view = at(cluster, 0).replica?.view;
+  const view = nodeAt(cluster, 0).replica?.view;
   const base = bases[cluster.equivocations.findIndex((id) => view?.status(id) === 'fallen')];
-  if (base === undefined || view?.disputes().length !== 0) return absent;
+  if (base === undefined || view?.disputes().length !== 0) return setupFailed;
   propose(byzantine, cluster.nodes, base, { round: 1 });
   wait(cluster, minute);
   return generationOf(one) > 0 ? 'a checkpoint undoes a dispute resolution' : undefined;
 }
 
 /** The smaller side of a partition admits members until it is a quorum of those that it knows. */
-function minorityGrows(all: Testing): string | undefined {
-  const cluster = checkpointing(all, 3);
-  const [alone, other] = [at(cluster, 0), at(cluster, 1)];
-  if (!age(alone, 1)) return absent;
+function minorityGrows(sim: Simulator): string | undefined {
+  const cluster = checkpointCluster(sim, 3);
+  const [alone, other] = [nodeAt(cluster, 0), nodeAt(cluster, 1)];
+  if (!advanceGenerations(alone, 1)) return setupFailed;
   const side = new Set([alone]);
   for (let count = 0; count < 3; count += 1) side.add(cluster.addNode(alone));
   cutOff(cluster, ...side);
   for (const node of side) node.start();
   wait(cluster, minute);
-  if (!age(other, 1)) return cluster.violation?.message ?? absent;
-  return age(alone, 1) ? 'both sides make a checkpoint' : cluster.violation?.message;
+  if (!advanceGenerations(other, 1)) return cluster.violation?.message ?? setupFailed;
+  return advanceGenerations(alone, 1) ? 'both sides make a checkpoint' : cluster.violation?.message;
 }
 
 /** L11 excuses a late checkpoint while too many of its voters are out of service. One of five is not too many. */
-function oneVoterDown(all: Testing): string | undefined {
-  const cluster = checkpointing(all, 5);
-  at(cluster, 4).crash('crash', true);
-  fillLogs(at(cluster, 0));
+function oneVoterDown(sim: Simulator): string | undefined {
+  const cluster = checkpointCluster(sim, 5);
+  nodeAt(cluster, 4).crash('crash', true);
+  fillLogs(nodeAt(cluster, 0));
   wait(cluster, 3 * minute);
-  const bounded = all.allCheckers().find(({ invariant }) => invariant === 'L11');
-  return bounded?.settled?.(cluster);
+  const checker = sim.allCheckers().find(({ invariant }) => invariant === 'L11');
+  return checker?.settled?.(cluster);
 }
 
 /** By name. */
-export const deciding = {
+export const votingSituations = {
   falseRows,
   wrongCutsWithoutEnd,
   wrongCutFirst,
@@ -200,8 +204,8 @@ export const deciding = {
   twoInOneRound,
   voteKeptBack,
   splitBesideDead,
-  cutWithoutVoter: (all: Testing): string | undefined => earlyCut(all, true),
-  cutOfNothing: (all: Testing): string | undefined => earlyCut(all, false),
+  cutWithoutVoter: (sim: Simulator): string | undefined => earlyCut(sim, true),
+  cutOfNothing: (sim: Simulator): string | undefined => earlyCut(sim, false),
   cutBeforeRuling,
   minorityGrows,
   oneVoterDown,

@@ -7,33 +7,33 @@ import {
   openBlocksKept,
 } from '../../../packages/node-agent/src/testing/drains/checkers.ts';
 import { managerOf } from '../../../packages/node-agent/src/testing/drains/manager.ts';
-import { at, minute, privateState, separate, type Testing, wait } from './stage.ts';
+import { cutLink, minute, nodeAt, privateState, type Simulator, wait } from './stage.ts';
 
 /** A settled cluster with default timers, the real run directory, and every checker. */
-export function drainable(
-  { allCheckers, Cluster }: Testing,
+export function drainCluster(
+  { allCheckers, Cluster }: Simulator,
   size: number,
-  more: ClusterOptions = {},
+  overrides: ClusterOptions = {},
 ): Cluster {
   const cluster = new Cluster(3, size, {
     pools: [{ name: 'default', prefix: '10.96.0.0/20', blockLength: 26, subnet: 'pool' }],
     checkers: () => [...allCheckers(), openBlocksKept(), cooldownsFollowBlocks()],
     runDir: claimsRunDir,
     featureLevels: [5],
-    ...more,
+    ...overrides,
   });
   wait(cluster, 2 * minute);
   return cluster;
 }
 
 /** The uses of a node's holdings according to its register, such as `committed reserve`. */
-export function usesOf({ cluster, member }: SimNode): string {
+export function holdingUses({ cluster, member }: SimNode): string {
   const holdings = cluster.registers.of(member).flatMap((estate) => estate.holdings);
   return [...new Set(holdings.map(({ use }) => use))].sort().join(' ');
 }
 
 /** The names of a node's guardians. */
-export function guardiansOf({ cluster, member }: SimNode): string {
+export function guardianNames({ cluster, member }: SimNode): string {
   const { members = [] } = cluster.registers.setsOf(member).at(-1) ?? {};
   return members
     .map((each) => cluster.nodesOf(each.member)[0]?.name)
@@ -42,32 +42,32 @@ export function guardiansOf({ cluster, member }: SimNode): string {
 }
 
 /** A node with offline blocks drains and starts a container. Then all nodes drain, and at last the manager dies. */
-export function cordoned(testing: Testing): string | undefined {
-  const cluster = drainable(testing, 5, { offlineBlocks: 1, pinsBlocks: true });
-  const [manager, node] = [managerOf(cluster), at(cluster, 3)];
+export function cordoned(testing: Simulator): string | undefined {
+  const cluster = drainCluster(testing, 5, { offlineBlocks: 1, pinsBlocks: true });
+  const [manager, node] = [managerOf(cluster), nodeAt(cluster, 3)];
   manager.drain(node);
   wait(cluster, 1_000);
-  const left = checkDrainsComplete(cluster) ?? usesOf(node);
-  if (left !== '') return `a second after the order: ${left}`;
+  const leftover = checkDrainsComplete(cluster) ?? holdingUses(node);
+  if (leftover !== '') return `a second after the order: ${leftover}`;
   node.containers.add();
   wait(cluster, 6_000);
   if (node.containers.running.length === 0) return 'no container starts on a draining node';
   manager.drain(...cluster.nodes);
   wait(cluster, minute);
-  if (!cluster.nodes.every((each) => usesOf(each).includes('committed')))
+  if (!cluster.nodes.every((each) => holdingUses(each).includes('committed')))
     return 'all drain, and close their blocks';
-  manager.restore(at(cluster, 0));
+  manager.restore(nodeAt(cluster, 0));
   manager.stop();
   wait(cluster, 17 * minute);
-  if (usesOf(at(cluster, 1)) === '') return 'the order does not lapse';
+  if (holdingUses(nodeAt(cluster, 1)) === '') return 'the order does not lapse';
   return cluster.violation?.message;
 }
 
 /** Two of three nodes drain and are switched off in turn, each with a container. The last reboots, and two new nodes join. */
-export function scaledToOne(testing: Testing): string | undefined {
-  const cluster = drainable(testing, 3);
-  const [manager, last] = [managerOf(cluster), at(cluster, 0)];
-  for (const node of [at(cluster, 1), at(cluster, 2)]) {
+export function scaledToOne(testing: Simulator): string | undefined {
+  const cluster = drainCluster(testing, 3);
+  const [manager, last] = [managerOf(cluster), nodeAt(cluster, 0)];
+  for (const node of [nodeAt(cluster, 1), nodeAt(cluster, 2)]) {
     node.containers.add();
     manager.drain(node);
     wait(cluster, 2_000);
@@ -75,7 +75,7 @@ export function scaledToOne(testing: Testing): string | undefined {
     manager.delete(node);
     wait(cluster, 5_000);
   }
-  if (cluster.nodes.some((node) => guardiansOf(node) !== 'n0'))
+  if (cluster.nodes.some((node) => guardianNames(node) !== 'n0'))
     return 'a register depends on a deleted node';
   last.crash('reboot', false);
   last.containers.reboot();
@@ -84,15 +84,15 @@ export function scaledToOne(testing: Testing): string | undefined {
   if (!last.state?.booted) return 'the last node does not boot';
   for (const node of [cluster.addNode(), cluster.addNode()]) node.start();
   wait(cluster, 10_000);
-  if (cluster.nodes.some((node) => guardiansOf(node) !== 'n0 n3 n4'))
+  if (cluster.nodes.some((node) => guardianNames(node) !== 'n0 n3 n4'))
     return 'a register does not get three guardians again';
   return cluster.violation?.message;
 }
 
 /** A node with a container is cut off and reported as deleted. So is a drained node without one. */
-export function deletedWhileRunning(testing: Testing): string | undefined {
-  const cluster = drainable(testing, 6);
-  const [manager, busy, empty] = [managerOf(cluster), at(cluster, 4), at(cluster, 5)];
+export function deletedWhileRunning(testing: Simulator): string | undefined {
+  const cluster = drainCluster(testing, 6);
+  const [manager, busy, empty] = [managerOf(cluster), nodeAt(cluster, 4), nodeAt(cluster, 5)];
   const isSealed = ({ member }: SimNode): boolean =>
     cluster.registers.of(member).some(({ sealed }) => sealed);
   busy.containers.add();
@@ -100,10 +100,10 @@ export function deletedWhileRunning(testing: Testing): string | undefined {
   wait(cluster, 6 * minute);
   if (isSealed(empty)) return 'a member that answers is forgotten';
   for (const node of [busy, empty])
-    for (const other of cluster.nodes) if (other !== node) separate(cluster, node, other);
+    for (const other of cluster.nodes) if (other !== node) cutLink(cluster, node, other);
   manager.delete(busy);
   wait(cluster, 10_000);
-  if (usesOf(busy) !== 'committed') return `the deleted member has: ${usesOf(busy)}`;
+  if (holdingUses(busy) !== 'committed') return `the deleted member has: ${holdingUses(busy)}`;
   wait(cluster, 6 * minute);
   return (
     cluster.violation?.message ??
@@ -112,12 +112,12 @@ export function deletedWhileRunning(testing: Testing): string | undefined {
 }
 
 /** A drained node releases the only address of a pool, and is switched off. Containers wait for it on all other nodes. */
-export function drainedInCooldown(testing: Testing): string | undefined {
+export function drainedInCooldown(testing: Simulator): string | undefined {
   const range = ['10.96.0.5'];
-  const cluster = drainable(testing, 4, {
+  const cluster = drainCluster(testing, 4, {
     pools: [{ name: 'default', prefix: '10.96.0.0/28', blockLength: 32, subnet: 'pool', range }],
   });
-  const node = at(cluster, 3);
+  const node = nodeAt(cluster, 3);
   node.containers.add();
   managerOf(cluster).drain(node);
   wait(cluster, 6_000);
@@ -125,7 +125,7 @@ export function drainedInCooldown(testing: Testing): string | undefined {
   wait(cluster, 2_000);
   testing.bury(node, 'die');
   // The new owner has the cooldown only in memory.
-  const owner = cluster.nodes.find((each) => usesOf(each) !== '');
+  const owner = cluster.nodes.find((each) => holdingUses(each) !== '');
   owner?.crash('stop', false);
   cluster.after(4_000, () => owner?.start());
   for (let seconds = 2; seconds < 35; seconds += 3) {
@@ -139,12 +139,12 @@ export function drainedInCooldown(testing: Testing): string | undefined {
 }
 
 /** A member changes the lists of an operator's order, and then replays an order that has been replaced. */
-export function forgedDrain(testing: Testing): string | undefined {
-  const cluster = drainable(testing, 4);
-  const [manager, victim] = [managerOf(cluster), at(cluster, 1)];
+export function forgedDrain(testing: Simulator): string | undefined {
+  const cluster = drainCluster(testing, 4);
+  const [manager, victim] = [managerOf(cluster), nodeAt(cluster, 1)];
   manager.drain(victim);
   wait(cluster, 1_000);
-  const old = privateState(at(cluster, 0))?.drains?.order;
+  const old = privateState(nodeAt(cluster, 0))?.drains?.order;
   if (old === undefined) return 'the order does not come about';
   manager.restore(victim);
   manager.stop();
@@ -152,7 +152,7 @@ export function forgedDrain(testing: Testing): string | undefined {
   for (const order of [{ ...old, sequence: 2 * old.sequence }, old]) {
     victim.take({
       type: 'message',
-      from: at(cluster, 2).member,
+      from: nodeAt(cluster, 2).member,
       message: { type: 'drains', order, leftMs: minute },
     });
     if (privateState(victim)?.drains?.listed.size !== 0)
@@ -162,12 +162,12 @@ export function forgedDrain(testing: Testing): string | undefined {
 }
 
 /** The member that should take a draining node's seat has just been switched off, and still seems connected. */
-export function successorDies(testing: Testing): string | undefined {
-  const cluster = drainable(testing, 6);
-  const [manager, owner] = [managerOf(cluster), at(cluster, 0)];
-  const isSeated = ({ name }: SimNode): boolean => guardiansOf(owner).includes(name);
-  const guardian = cluster.nodes.find(isSeated);
-  const successor = cluster.nodes.find((node) => node !== owner && !isSeated(node));
+export function successorDies(testing: Simulator): string | undefined {
+  const cluster = drainCluster(testing, 6);
+  const [manager, owner] = [managerOf(cluster), nodeAt(cluster, 0)];
+  const isGuardian = ({ name }: SimNode): boolean => guardianNames(owner).includes(name);
+  const guardian = cluster.nodes.find(isGuardian);
+  const successor = cluster.nodes.find((node) => node !== owner && !isGuardian(node));
   if (!guardian || !successor) return 'the choice of guardians does not come about';
   testing.bury(successor, 'die');
   manager.drain(guardian);

@@ -1,5 +1,5 @@
 // Mutants of drains.
-import { type Mutant, mutant, shownIn } from './types.ts';
+import { type Mutant, mutant, withSituation } from './types.ts';
 
 export const drains: readonly Mutant[] = [
   ...[
@@ -45,7 +45,7 @@ export const drains: readonly Mutant[] = [
       'env.nowMs < drains.lapsesAtMs && ',
       '',
     ),
-  ].map((each) => shownIn('cordoned', each)),
+  ].map((each) => withSituation('cordoned', each)),
   ...[
     mutant(
       'drainLastUnguarded',
@@ -68,7 +68,7 @@ export const drains: readonly Mutant[] = [
       'confirmIfOthersDeleted(turn);',
       '',
     ),
-  ].map((each) => shownIn('scaledToOne', each)),
+  ].map((each) => withSituation('scaledToOne', each)),
   ...[
     mutant(
       'deletedLosesOpenBlocks',
@@ -91,7 +91,7 @@ export const drains: readonly Mutant[] = [
       'sealVacated(turn, recovery, value) ??',
       '',
     ),
-  ].map((each) => shownIn('deletedWhileRunning', each)),
+  ].map((each) => withSituation('deletedWhileRunning', each)),
   ...[
     mutant(
       'cooldownIgnored',
@@ -114,7 +114,7 @@ export const drains: readonly Mutant[] = [
       "'moved'",
       "'spare'",
     ),
-  ].map((each) => shownIn('drainedInCooldown', each)),
+  ].map((each) => withSituation('drainedInCooldown', each)),
   ...[
     mutant(
       'drainReplayed',
@@ -130,7 +130,7 @@ export const drains: readonly Mutant[] = [
       'verify: env.verify',
       'verify: () => true',
     ),
-  ].map((each) => shownIn('forgedDrain', each)),
+  ].map((each) => withSituation('forgedDrain', each)),
   ...[
     mutant(
       'cordonLeavesOneGuardian',
@@ -153,7 +153,7 @@ export const drains: readonly Mutant[] = [
       'if (keepsReserve(state, pool)) return;',
       '',
     ),
-  ].map((each) => shownIn('firstSuccessorDies', each)),
+  ].map((each) => withSituation('firstSuccessorDies', each)),
   ...[
     mutant(
       'cordonKeepsSilentGuardian',
@@ -176,8 +176,8 @@ export const drains: readonly Mutant[] = [
       ' || missedMs(turn, member) < restartMs',
       '',
     ),
-  ].map((each) => shownIn('cordonedGoInTurn', each)),
-  shownIn(
+  ].map((each) => withSituation('cordonedGoInTurn', each)),
+  withSituation(
     'taintedBesideCordoned',
     mutant(
       'cordonSeatsTainted',
@@ -187,7 +187,7 @@ export const drains: readonly Mutant[] = [
       '',
     ),
   ),
-  shownIn(
+  withSituation(
     'successorDies',
     mutant(
       'drainEnlistsDead',

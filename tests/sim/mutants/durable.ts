@@ -2,13 +2,13 @@
 import { type Mutant, mutant } from './types.ts';
 
 const agent = '../../node-agent/src';
-const addresses = `${agent}/rundir/durable.ts`;
+const addressesFile = `${agent}/rundir/durable.ts`;
 
 function killedBy(test: string, ...parts: Parameters<typeof mutant>): Mutant {
   return { ...mutant(...parts), test: [`${agent}/testing/durable.test.ts`, test] };
 }
 
-function inInheritance(test: string, ...parts: Parameters<typeof mutant>): Mutant {
+function inheritanceMutant(test: string, ...parts: Parameters<typeof mutant>): Mutant {
   return { ...mutant(...parts), test: [`${agent}/testing/durableInheritance.test.ts`, test] };
 }
 
@@ -33,7 +33,7 @@ export const durable: readonly Mutant[] = [
     'until its guardians answer',
     'durableDroppedUnconfirmed',
     'a start drops claims before it has confirmed its register',
-    addresses,
+    addressesFile,
     'else if (!knowsDurable(state)) return false;',
     '',
   ),
@@ -41,7 +41,7 @@ export const durable: readonly Mutant[] = [
     'on a full disk',
     'durableDroppedPending',
     'a claim is dropped while its write is pending',
-    addresses,
+    addressesFile,
     ' || this.#pending.has(id)',
     '',
   ),
@@ -77,7 +77,7 @@ export const durable: readonly Mutant[] = [
     'durableNews(turn)',
     'undefined',
   ),
-  inInheritance(
+  inheritanceMutant(
     'after its hold-down',
     'durableNotSealed',
     'a seal drops the bindings that it should carry',
@@ -85,7 +85,7 @@ export const durable: readonly Mutant[] = [
     '...(keepsDurable && boundOf(holding)),',
     '',
   ),
-  inInheritance(
+  inheritanceMutant(
     'after its hold-down',
     'durableRestedToReserve',
     'a hold-down of a block with bindings ends in the reserve',
@@ -93,7 +93,7 @@ export const durable: readonly Mutant[] = [
     'withBindingsKept(part)',
     'part',
   ),
-  inInheritance(
+  inheritanceMutant(
     'after its hold-down',
     'durableNamesDropped',
     'a transfer carries only the hashes of names',
@@ -101,7 +101,7 @@ export const durable: readonly Mutant[] = [
     '{ durableKeys, durableNames };',
     "{ durableKeys, durableNames: '' };",
   ),
-  inInheritance(
+  inheritanceMutant(
     'forget --now',
     'durableArrivesAsReserve',
     'a block with bindings is accepted as reserve',
@@ -109,7 +109,7 @@ export const durable: readonly Mutant[] = [
     'withBindingsKept(withUniqueKeys(estate, holding))',
     'withUniqueKeys(estate, holding)',
   ),
-  inInheritance(
+  inheritanceMutant(
     'forget --now',
     'durableKeyTwice',
     'an heir stores one key for two addresses',
@@ -117,7 +117,7 @@ export const durable: readonly Mutant[] = [
     'taken.has(unique)',
     'false',
   ),
-  inInheritance(
+  inheritanceMutant(
     'containers in the block',
     'durableNotSent',
     'a grant message omits the bindings',
@@ -125,7 +125,7 @@ export const durable: readonly Mutant[] = [
     '...boundOf(entry),',
     '',
   ),
-  inInheritance(
+  inheritanceMutant(
     'vacated block',
     'durableReopenedBare',
     'a closed block opens again without its durable claims',
@@ -133,7 +133,7 @@ export const durable: readonly Mutant[] = [
     'context.restore?.(block) === false',
     'false',
   ),
-  inInheritance(
+  inheritanceMutant(
     'takes them back',
     'durableNotTakenBack',
     'a take-back drops the bindings',
@@ -141,7 +141,7 @@ export const durable: readonly Mutant[] = [
     '...boundOf(entry),',
     '',
   ),
-  inInheritance(
+  inheritanceMutant(
     'both ends',
     'durableNotPassedOn',
     'a sealed donor passes a block on without its bindings',
@@ -149,7 +149,7 @@ export const durable: readonly Mutant[] = [
     ', ...boundOf(taken)',
     '',
   ),
-  inInheritance(
+  inheritanceMutant(
     'counts a transfer',
     'durableTransferUncounted',
     'a force-forget ignores bindings in an outbox',
@@ -157,7 +157,7 @@ export const durable: readonly Mutant[] = [
     'countIn(transfers)',
     '0',
   ),
-  inInheritance(
+  inheritanceMutant(
     'all members are upgraded',
     'durableNamedEarly',
     'names enter a register that an older guardian must read',

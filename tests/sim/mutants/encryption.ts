@@ -1,7 +1,7 @@
 // Mutants of the announcement of tunnel keys, which needs feature level 6.
 import { type Mutant, mutant, type UnitTest } from './types.ts';
 
-const offer = '../../node-agent/src/agent/tasks/encryptionLevel.ts';
+const offerFile = '../../node-agent/src/agent/tasks/encryptionLevel.ts';
 const test: UnitTest = [
   '../../node-agent/src/agent/tasks/encryptionLevel.test.ts',
   'announces a key only when all can read it',
@@ -11,14 +11,14 @@ export const encryption: readonly Mutant[] = [
   mutant(
     'tunnelKeyEarly',
     'a node announces its tunnel key while a member cannot read it',
-    offer,
+    offerFile,
     'tunnelKey && isReadByAll(parts)',
     'tunnelKey',
   ),
   mutant(
     'tunnelLevelUnused',
     'a node gives up its way back to 0.4.0 although no member encrypts',
-    offer,
+    offerFile,
     'tunnelKey === undefined && !isRequested(parts)',
     'false',
   ),

@@ -1,28 +1,28 @@
 // Breakages of arithmetic on holdings, of pacing, and of asking.
-import { type Mutant, mutant, shownIn } from './types.ts';
+import { type Mutant, mutant, withSituation } from './types.ts';
 
-const holdings = 'estate/holdings.ts';
+const holdingsFile = 'estate/holdings.ts';
 const requesterFile = 'cluster/exchange/asker.ts';
 
 export const estates: readonly Mutant[] = [
   mutant(
     'mergeCommitted',
     'open blocks are merged with their neighbours',
-    holdings,
+    holdingsFile,
     " && a.use !== 'committed'",
     '',
   ),
   mutant(
     'mergeStrangers',
     'prefixes of different records are merged',
-    holdings,
+    holdingsFile,
     ' && a.record === b.record',
     '',
   ),
   mutant(
     'loseRest',
     'the remainder of a split holding is lost',
-    holdings,
+    holdingsFile,
     '        kept.push({ ...holding, prefix: formatPrefix(rest) });',
     '        if (rest.length < 0) kept.push({ ...holding, prefix: formatPrefix(rest) });',
   ),
@@ -33,7 +33,7 @@ export const estates: readonly Mutant[] = [
     '  roundsDue(turn);',
     '',
   ),
-  shownIn(
+  withSituation(
     'neverOpens',
     mutant(
       'waitForDraining',

@@ -1,31 +1,31 @@
 // Mutants of the migration fence.
-import { type Mutant, mutant, shownIn } from './types.ts';
+import { type Mutant, mutant, withSituation } from './types.ts';
 
-const fence = 'fence/fence.ts';
-const steps = 'fence/steps.ts';
+const fenceFile = 'fence/fence.ts';
+const stepsFile = 'fence/steps.ts';
 
-export const fencing: readonly Mutant[] = [
-  shownIn(
+export const fenceMutants: readonly Mutant[] = [
+  withSituation(
     'oneImported',
     mutant(
       'fenceOwnSubnetOnly',
       'the first import fences its own subnet, and not the pool',
-      steps,
+      stepsFile,
       'isWidened ? [prefix] : range',
       'range',
     ),
   ),
-  shownIn(
+  withSituation(
     'oneImported',
     mutant(
       'endUnimported',
       'a migration ends although members have not imported',
-      steps,
+      stepsFile,
       "fence.state === 'open' && abandon !== true ? notImported(known) : []",
       '[] as MemberId[]',
     ),
   ),
-  shownIn(
+  withSituation(
     'oneImported',
     mutant(
       'seekNoUnfenced',
@@ -35,7 +35,7 @@ export const fencing: readonly Mutant[] = [
       '',
     ),
   ),
-  shownIn(
+  withSituation(
     'oneImported',
     mutant(
       'fenceUnpublished',
@@ -45,27 +45,27 @@ export const fencing: readonly Mutant[] = [
       '',
     ),
   ),
-  shownIn(
+  withSituation(
     'cutOffFromFence',
     mutant(
       'importUnconfirmed',
       'an import does not wait for confirmations',
-      steps,
+      stepsFile,
       '!hasConfirmed(fence, each) || isUnaware(each)',
       'isUnaware(each)',
     ),
   ),
-  shownIn(
+  withSituation(
     'heldAfterEnd',
     mutant(
       'heldUnfenced',
       'held addresses are not fenced',
-      fence,
+      fenceFile,
       ', ...[...held.values()].flat()]',
       ']',
     ),
   ),
-  shownIn(
+  withSituation(
     'onlyFencedLeft',
     mutant(
       'fencedBlockCirculates',
@@ -75,52 +75,52 @@ export const fencing: readonly Mutant[] = [
       'unusable, kept, cooling]',
     ),
   ),
-  shownIn(
+  withSituation(
     'endOvertakes',
     mutant(
       'endBeforeHeld',
       'an end counts before the held addresses that it names have arrived',
-      fence,
+      fenceFile,
       'each.isEnded && hasHolders(statements, each)',
       'each.isEnded',
     ),
   ),
-  shownIn(
+  withSituation(
     'undoneApart',
     mutant(
       'undoUnknownToOperator',
       'an undo does not wait until the operators know of it',
-      steps,
+      stepsFile,
       '!hasConfirmed(fence, each) || isUnaware(each)',
       '!hasConfirmed(fence, each)',
     ),
   ),
-  shownIn(
+  withSituation(
     'undone',
     mutant(
       'undoKeepsOwn',
       'a node keeps allocating in the range that it returned',
-      steps,
+      stepsFile,
       'own: minus(own, range),',
       'own,',
     ),
   ),
-  shownIn(
+  withSituation(
     'oldJoiner',
     mutant(
       'grantUnconfirmed',
       'a member that has not confirmed the fence is granted space',
-      fence,
+      fenceFile,
       '!isInForce(fence) || hasConfirmed(fence, member)',
       'true',
     ),
   ),
-  shownIn(
+  withSituation(
     'fencedInUse',
     mutant(
       'anyMemberFences',
       'a plain member can fence a pool that is in use',
-      fence,
+      fenceFile,
       'generation === 1 && !isInUse && !isEnded',
       'generation === 1 && !isEnded',
     ),

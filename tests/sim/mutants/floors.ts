@@ -1,30 +1,30 @@
 // Breakages of the floor, behind which a register drops the counters of past donors.
-import { type Mutant, mutant, shownIn } from './types.ts';
+import { type Mutant, mutant, withSituation } from './types.ts';
 
-const floor = 'estate/floor.ts';
+const floorFile = 'estate/floor.ts';
 
-export const floors: readonly Mutant[] = [
-  shownIn(
+export const floorMutants: readonly Mutant[] = [
+  withSituation(
     'lateGrant',
     mutant(
       'noFloor',
       'a counter is dropped and nothing takes its place',
-      floor,
+      floorFile,
       '  return (grant.generation ?? 0) < floorFor(accepted, donor);',
       '  return false;',
     ),
   ),
-  shownIn(
+  withSituation(
     'lateGrantCountedAgain',
     mutant(
       'noFloorWithCounter',
       'the floor does not hold for a donor that has a counter again',
-      floor,
+      floorFile,
       '  return accepted.generations?.[donor]?.floor ?? 0;',
       '  return 0;',
     ),
   ),
-  shownIn(
+  withSituation(
     'takeBackBelowFloor',
     mutant(
       'noFloorAtTakeBack',
@@ -34,7 +34,7 @@ export const floors: readonly Mutant[] = [
       '  return false;',
     ),
   ),
-  shownIn(
+  withSituation(
     'owedAndUnaccepted',
     mutant(
       'noCensusOfRetired',

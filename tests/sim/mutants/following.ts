@@ -1,7 +1,16 @@
 // Situations for addresses that follow names, with the files and the code of the plugin. Each says what is wrong, or nothing.
 import type { Cluster, SimNode } from '@hedgerow/core/testing';
 import { claimsRunDir } from '../../../packages/node-agent/src/testing/claimsRunDir.ts';
-import { at, clusterOf, forget, minute, separate, type Testing, tuning, wait } from './stage.ts';
+import {
+  cutLink,
+  forget,
+  minute,
+  nodeAt,
+  type Simulator,
+  startCluster,
+  tuning,
+  wait,
+} from './stage.ts';
 
 const stickyMs = 10 * minute;
 const lan = {
@@ -13,19 +22,19 @@ const lan = {
 } as const;
 const lan6 = { ...lan, name: 'six', prefix: 'fd00::/123', blockLength: 128 };
 /** Of `lan`, without its first two and last two addresses. */
-const usable = 28;
-const small = { ...tuning, lowFree: 1, highFree: 1, withdrawAfterMs: 10_000 };
+const usableAddresses = 28;
+const lowWatermarks = { ...tuning, lowFree: 1, highFree: 1, withdrawAfterMs: 10_000 };
 
 /** `vm` runs on the node `old`, which is not the first. */
-function stage(all: Testing, more: object = {}, size = 4) {
-  const options = { pools: [lan], tuning: small, runDir: claimsRunDir, ...more };
-  const cluster = clusterOf(all, 7, size, options);
-  const [old, next] = [at(cluster, 2), at(cluster, 1)];
-  return { cluster, old, next, address: start(old, 'vm') };
+function setUp(sim: Simulator, overrides: object = {}, size = 4) {
+  const options = { pools: [lan], tuning: lowWatermarks, runDir: claimsRunDir, ...overrides };
+  const cluster = startCluster(sim, 7, size, options);
+  const [old, next] = [nodeAt(cluster, 2), nodeAt(cluster, 1)];
+  return { cluster, old, next, address: startContainer(old, 'vm') };
 }
 
 /** The addresses that a new container has after this time, as a string; empty if it has none. */
-export function start(node: SimNode, name?: string, withinMs: number = 6_000): string {
+export function startContainer(node: SimNode, name?: string, withinMs: number = 6_000): string {
   const before = new Set(node.containers.running);
   node.containers.add(name);
   wait(node.cluster, withinMs);
@@ -33,7 +42,7 @@ export function start(node: SimNode, name?: string, withinMs: number = 6_000): s
 }
 
 /** Stops all containers of a name. */
-export function stop({ nodes }: Cluster, name: string): void {
+export function stopContainers({ nodes }: Cluster, name: string): void {
   for (const { containers } of nodes) {
     for (const each of containers.running.filter((one) => one.name === name))
       containers.del(containers.running.indexOf(each));
@@ -41,7 +50,7 @@ export function stop({ nodes }: Cluster, name: string): void {
 }
 
 function isolate(node: SimNode): void {
-  for (const other of node.cluster.nodes) if (other !== node) separate(node.cluster, node, other);
+  for (const other of node.cluster.nodes) if (other !== node) cutLink(node.cluster, node, other);
 }
 
 function reboot(node: SimNode): void {
@@ -53,115 +62,128 @@ function reboot(node: SimNode): void {
 
 /** Starts containers without a name until one gets no address, or so many run. */
 function fill(node: SimNode, maxCount: number): readonly string[] {
-  const got: string[] = [];
-  while (got.length < maxCount) {
-    const address = start(node) || start(node);
+  const allocated: string[] = [];
+  while (allocated.length < maxCount) {
+    const address = startContainer(node) || startContainer(node);
     if (address === '') break;
-    got.push(address);
+    allocated.push(address);
   }
-  return got;
+  return allocated;
 }
 
-function movesAround(all: Testing): string | undefined {
-  const { cluster, address } = stage(all, { pools: [lan, lan6] });
+function movesAround(sim: Simulator): string | undefined {
+  const { cluster, address } = setUp(sim, { pools: [lan, lan6] });
   for (const index of [1, 3, 2, 2, 0]) {
-    stop(cluster, 'vm');
-    const got = start(at(cluster, index), 'vm', 3_000);
-    if (got !== address || got === '')
-      return `the name has [${got}] on n${index}, not [${address}]`;
+    stopContainers(cluster, 'vm');
+    const allocated = startContainer(nodeAt(cluster, index), 'vm', 3_000);
+    if (allocated !== address || allocated === '')
+      return `the name has [${allocated}] on n${index}, not [${address}]`;
   }
   return cluster.violation?.message;
 }
 
 /** Most nodes are not connected to each other. */
-function movesInCrowd(all: Testing): string | undefined {
-  const tuned = { ...small, meshUpTo: 4, neighbours: 1, reserveBlocks: 0 };
-  const { cluster, address } = stage(
-    all,
+function movesInCrowd(sim: Simulator): string | undefined {
+  const tuned = { ...lowWatermarks, meshUpTo: 4, neighbours: 1, reserveBlocks: 0 };
+  const { cluster, address } = setUp(
+    sim,
     { pools: [{ ...lan, prefix: '10.32.0.0/25' }], tuning: tuned },
     20,
   );
   const unaware = cluster.nodes.find(({ state }) => state?.names?.kept.size !== 1);
   if (unaware !== undefined) return `${unaware.name} has not learned of the name`;
-  stop(cluster, 'vm');
-  return start(at(cluster, 17), 'vm') === address ? undefined : 'the address did not follow';
+  stopContainers(cluster, 'vm');
+  return startContainer(nodeAt(cluster, 17), 'vm') === address
+    ? undefined
+    : 'the address did not follow';
 }
 
-function startedTwice(all: Testing): string | undefined {
-  const { cluster, next, address } = stage(all);
-  if (start(next, 'vm') !== '') return 'a name got an address while its container runs';
-  stop(cluster, 'vm');
+function startedTwice(sim: Simulator): string | undefined {
+  const { cluster, next, address } = setUp(sim);
+  if (startContainer(next, 'vm') !== '') return 'a name got an address while its container runs';
+  stopContainers(cluster, 'vm');
   wait(cluster, minute);
-  at(cluster, 3).containers.add('vm');
-  start(next, 'vm');
-  const got = cluster.nodes.flatMap(({ containers }) =>
+  nodeAt(cluster, 3).containers.add('vm');
+  startContainer(next, 'vm');
+  const allocated = cluster.nodes.flatMap(({ containers }) =>
     containers.running.map((each) => each.addresses),
   );
-  return got.join() === address ? undefined : `two containers of one name got [${got}]`;
+  return allocated.join() === address ? undefined : `two containers of one name got [${allocated}]`;
 }
 
-function holderUnreachable(all: Testing): string | undefined {
-  const { cluster, old, next, address } = stage(all);
+function holderUnreachable(sim: Simulator): string | undefined {
+  const { cluster, old, next, address } = setUp(sim);
   isolate(old);
   reboot(next);
-  for (const other of [at(cluster, 0), at(cluster, 3)]) separate(cluster, next, other);
+  for (const other of [nodeAt(cluster, 0), nodeAt(cluster, 3)]) cutLink(cluster, next, other);
   next.crash('crash', false);
   next.start();
   wait(cluster, minute);
-  if (start(next, 'vm') !== '') return 'a restarted node forgot a name';
-  if (start(at(cluster, 3), 'new') === '') return 'an unreachable node blocks a new name';
+  if (startContainer(next, 'vm') !== '') return 'a restarted node forgot a name';
+  if (startContainer(nodeAt(cluster, 3), 'new') === '')
+    return 'an unreachable node blocks a new name';
   cluster.links.mendAll();
   reboot(old);
-  return start(next, 'vm') === address ? undefined : 'the address did not follow after a reboot';
+  return startContainer(next, 'vm') === address
+    ? undefined
+    : 'the address did not follow after a reboot';
 }
 
 /** The name starts while one node is down. */
-function learnedLater(all: Testing): string | undefined {
-  const { cluster, old, next } = stage(all);
+function learnedLater(sim: Simulator): string | undefined {
+  const { cluster, old, next } = setUp(sim);
   next.crash('crash', false);
-  start(old, 'late');
+  startContainer(old, 'late');
   old.crash('crash', false);
   next.start();
   wait(cluster, 10_000);
-  return start(next, 'late') === '' ? undefined : 'a node did not learn a name from third nodes';
+  return startContainer(next, 'late') === ''
+    ? undefined
+    : 'a node did not learn a name from third nodes';
 }
 
-function holderForgotten(all: Testing): string | undefined {
-  const { cluster, old, next, address } = stage(all, { pools: [{ ...lan, stickyMs: 3 * minute }] });
-  all.bury(old, 'die');
+function holderForgotten(sim: Simulator): string | undefined {
+  const { cluster, old, next, address } = setUp(sim, { pools: [{ ...lan, stickyMs: 3 * minute }] });
+  sim.bury(old, 'die');
   wait(cluster, 5_000);
   forget(cluster, old, false);
   wait(cluster, 4 * minute);
-  if (start(next, 'vm') !== '') return 'a name got an address during the hold-down';
+  if (startContainer(next, 'vm') !== '') return 'a name got an address during the hold-down';
   wait(cluster, 90_000);
-  const others = Array.from({ length: usable - 1 }, () => start(at(cluster, 0), undefined, 1_500));
+  const others = Array.from({ length: usableAddresses - 1 }, () =>
+    startContainer(nodeAt(cluster, 0), undefined, 1_500),
+  );
   const block = `${lan.name} ${cluster.space.prefixOf(Number(address) >> 8)}`;
   if (cluster.nodes.some(({ state }) => state?.blocks.has(block)))
     return 'a node opened a kept address that no container had requested';
   if (others.includes(address)) return 'the heir gave the address to another container';
-  return start(next, 'vm') === address ? cluster.violation?.message : 'the address was lost';
+  return startContainer(next, 'vm') === address
+    ? cluster.violation?.message
+    : 'the address was lost';
 }
 
-function holderLeft(all: Testing): string | undefined {
-  const { cluster, old, next, address } = stage(all);
-  stop(cluster, 'vm');
+function holderLeft(sim: Simulator): string | undefined {
+  const { cluster, old, next, address } = setUp(sim);
+  stopContainers(cluster, 'vm');
   old.isLeaving = true;
   old.take({ type: 'leave' });
   wait(cluster, 3 * minute);
   if (old.isUp) return 'the situation does not come about: the node has not left';
-  return start(next, 'vm') === address ? cluster.violation?.message : 'the address was lost';
+  return startContainer(next, 'vm') === address
+    ? cluster.violation?.message
+    : 'the address was lost';
 }
 
 /** The address stays with its name until no other is free. */
-function keptUntilFull(all: Testing): string | undefined {
-  const { cluster, old, next, address } = stage(all, {
+function keptUntilFull(sim: Simulator): string | undefined {
+  const { cluster, old, next, address } = setUp(sim, {
     pools: [{ ...lan, stickyMs: 600 * minute }],
   });
-  stop(cluster, 'vm');
+  stopContainers(cluster, 'vm');
   wait(cluster, minute);
-  const got = [...fill(old, 6), ...fill(next, 12)];
-  if (got.includes(address)) return 'a kept address was given away while others are free';
-  fill(next, usable);
+  const allocated = [...fill(old, 6), ...fill(next, 12)];
+  if (allocated.includes(address)) return 'a kept address was given away while others are free';
+  fill(next, usableAddresses);
   const used = cluster.nodes.flatMap(({ containers }) =>
     containers.running.map((each) => each.addresses.join()),
   );
@@ -171,10 +193,10 @@ function keptUntilFull(all: Testing): string | undefined {
 }
 
 /** A plugin gives up as soon as a survey has a result, so there must be none while the kept address is fetched. */
-function lastResortAwaited(all: Testing): string | undefined {
+function lastResortAwaited(sim: Simulator): string | undefined {
   const pool = { ...lan, prefix: '10.32.0.0/29', stickyMs: 600 * minute };
-  const { cluster, next } = stage(all, { pools: [pool], linkMs: 60 });
-  stop(cluster, 'vm');
+  const { cluster, next } = setUp(sim, { pools: [pool], linkMs: 60 });
+  stopContainers(cluster, 'vm');
   wait(cluster, minute);
   if (fill(next, 4).length < 4) return 'the situation does not come about: the pool is not used up';
   next.containers.add();
@@ -187,62 +209,65 @@ function lastResortAwaited(all: Testing): string | undefined {
 }
 
 /** The only free address is in cooldown on another node. A container waits for it, and the name keeps its address. */
-function keptDuringCooldown(all: Testing): string | undefined {
+function keptDuringCooldown(sim: Simulator): string | undefined {
   const pool = { ...lan, prefix: '10.32.0.0/29', stickyMs: 600 * minute, restMs: minute };
-  const { cluster, next, address } = stage(all, { pools: [pool] });
-  stop(cluster, 'vm');
+  const { cluster, next, address } = setUp(sim, { pools: [pool] });
+  stopContainers(cluster, 'vm');
   wait(cluster, 2 * minute);
   const [released, ...others] = fill(next, 4);
   if (others.length < 3) return 'the situation does not come about: the pool is not used up';
   next.containers.del(0);
-  const third = at(cluster, 3);
-  if (start(third) === address) return 'a name loses its address while a free one is in cooldown';
+  const third = nodeAt(cluster, 3);
+  if (startContainer(third) === address)
+    return 'a name loses its address while a free one is in cooldown';
   wait(cluster, minute);
-  return start(third) === released ? cluster.violation?.message : 'the free address does not move';
+  return startContainer(third) === released
+    ? cluster.violation?.message
+    : 'the free address does not move';
 }
 
 /** Only a kept address is left, and no block is in cooldown. L8 applies, because the faults ended long ago. */
-function keptAfterCooldown(all: Testing): string | undefined {
+function keptAfterCooldown(sim: Simulator): string | undefined {
   const pool = { ...lan, prefix: '10.32.0.0/29', stickyMs: 600 * minute };
-  const { cluster, next, address } = stage(all, { pools: [pool] });
-  stop(cluster, 'vm');
+  const { cluster, next, address } = setUp(sim, { pools: [pool] });
+  stopContainers(cluster, 'vm');
   cluster.heal();
   wait(cluster, 3 * minute);
   if (fill(next, 4).length < 4) return 'the situation does not come about: the pool is not used up';
-  const got = start(next);
+  const allocated = startContainer(next);
   if (cluster.violation) return cluster.violation.message;
-  return got === address ? undefined : 'a full pool withholds a kept address';
+  return allocated === address ? undefined : 'a full pool withholds a kept address';
 }
 
 /** On slow links a free address of another node takes longer than the wait before the last resort. */
-function freeAddressIsSlow(all: Testing): string | undefined {
+function freeAddressIsSlow(sim: Simulator): string | undefined {
   const pool = { ...lan, prefix: '10.32.0.0/28', stickyMs: 600 * minute };
-  const { cluster, old } = stage(all, { pools: [pool], linkMs: 300 });
+  const { cluster, old } = setUp(sim, { pools: [pool], linkMs: 300 });
   wait(cluster, minute);
   const stickyAddress = old.containers.running[0]?.addresses.join() ?? '';
-  stop(cluster, 'vm');
+  stopContainers(cluster, 'vm');
   wait(cluster, minute);
   // Each pair has one container for the node's spare address, and one that waits for another node.
   for (let pair = 0; pair < 4; pair++) {
     old.containers.add();
-    start(old, undefined, minute);
+    startContainer(old, undefined, minute);
   }
-  const got = old.containers.running.map(({ addresses }) => addresses.join());
-  if (stickyAddress === '' || got.length < 8)
+  const allocated = old.containers.running.map(({ addresses }) => addresses.join());
+  if (stickyAddress === '' || allocated.length < 8)
     return 'the situation does not come about: an ADD failed';
-  return got.includes(stickyAddress)
+  return allocated.includes(stickyAddress)
     ? 'a kept address was given away while a free one was on its way'
     : cluster.violation?.message;
 }
 
 /** In a full pool a container takes a kept address. Then a free one appears on another node, and the next container must wait for that. */
-function freeAfterLastResort(all: Testing, linkMs: number, count: number): string | undefined {
+function freeAfterLastResort(sim: Simulator, linkMs: number, count: number): string | undefined {
   const pool = { ...lan, prefix: '10.32.0.0/28', stickyMs: 600 * minute };
-  const { cluster, old, next } = stage(all, { pools: [pool], linkMs });
+  const { cluster, old, next } = setUp(sim, { pools: [pool], linkMs });
   const names = Array.from({ length: 9 }, (_, index) => `vm${index}`);
-  for (const name of names) start(old, name);
+  for (const name of names) startContainer(old, name);
   fill(old, 13);
-  for (const name of names) stop(cluster, name);
+  for (const name of names) stopContainers(cluster, name);
   wait(cluster, minute);
   const startNow = (): string | undefined => {
     const before = next.containers.running.length;
@@ -261,9 +286,9 @@ function freeAfterLastResort(all: Testing, linkMs: number, count: number): strin
 }
 
 /** One container is served, and the next starts 1.4 s later. That pause is not part of its wait. */
-function waitAfterPause(all: Testing): string | undefined {
-  const { cluster, old } = stage(all);
-  stop(cluster, 'vm');
+function waitAfterPause(sim: Simulator): string | undefined {
+  const { cluster, old } = setUp(sim);
+  stopContainers(cluster, 'vm');
   wait(cluster, minute);
   // Without a quorum no other block opens.
   isolate(old);
@@ -280,37 +305,37 @@ function waitAfterPause(all: Testing): string | undefined {
 }
 
 /** The kept addresses that were released first are offline blocks. The container must get the one that is not, within one wait. */
-function lastResortBehindOffline(all: Testing, isInReserve: boolean): string | undefined {
+function lastResortBehindOffline(sim: Simulator, isInReserve: boolean): string | undefined {
   const pool = { ...lan, stickyMs: 600 * minute };
-  const { cluster, old, next, address } = stage(all, { pools: [pool] }, 5);
-  const edge = at(cluster, 3);
+  const { cluster, old, next, address } = setUp(sim, { pools: [pool] }, 5);
+  const edge = nodeAt(cluster, 3);
   edge.offlineBlocks = 20;
   reboot(edge);
   const names = Array.from({ length: 20 }, (_, index) => `edge${index}`);
-  for (const name of names) start(edge, name, 1_000);
-  fill(edge, usable);
-  for (const name of names) stop(cluster, name);
+  for (const name of names) startContainer(edge, name, 1_000);
+  fill(edge, usableAddresses);
+  for (const name of names) stopContainers(cluster, name);
   wait(cluster, minute);
-  stop(cluster, 'vm');
+  stopContainers(cluster, 'vm');
   if (isInReserve) {
     old.isLeaving = true;
     old.take({ type: 'leave' });
   }
   wait(cluster, 3 * minute);
-  const got = start(next);
-  return got === address
+  const allocated = startContainer(next);
+  return allocated === address
     ? cluster.violation?.message
-    : `the container got [${got}], not [${address}]`;
+    : `the container got [${allocated}], not [${address}]`;
 }
 
 /** Containers on six nodes want the same kept address first. Each must get one within its wait. */
-function lastResortContended(all: Testing): string | undefined {
+function lastResortContended(sim: Simulator): string | undefined {
   const pool = { ...lan, prefix: '10.32.0.0/28', stickyMs: 600 * minute };
-  const { cluster, old } = stage(all, { pools: [pool] }, 7);
+  const { cluster, old } = setUp(sim, { pools: [pool] }, 7);
   const others = cluster.nodes.filter((node) => node !== old);
-  for (const { name } of others) start(old, name);
+  for (const { name } of others) startContainer(old, name);
   fill(old, 13);
-  for (const { name } of others) stop(cluster, name);
+  for (const { name } of others) stopContainers(cluster, name);
   wait(cluster, minute);
   for (const { containers } of others) containers.add();
   wait(cluster, 6_000);
@@ -319,11 +344,11 @@ function lastResortContended(all: Testing): string | undefined {
 }
 
 /** The owner's announcement of the release, and no timer, makes the waiting node ask again. That request is enough. */
-function movesOnRelease(all: Testing): string | undefined {
-  const { cluster, old, next } = stage(all);
-  start(next, 'vm', 1_100);
+function movesOnRelease(sim: Simulator): string | undefined {
+  const { cluster, old, next } = setUp(sim);
+  startContainer(next, 'vm', 1_100);
   old.pollSoon(0);
-  stop(cluster, 'vm');
+  stopContainers(cluster, 'vm');
   wait(cluster, 190);
   return next.containers.running.length === 1
     ? cluster.violation?.message
@@ -331,47 +356,47 @@ function movesOnRelease(all: Testing): string | undefined {
 }
 
 /** More addresses move than the donor's rate limit allows for other waiting containers. */
-function nodeDrained(all: Testing): string | undefined {
-  const tuned = { ...small, grantBurst: 4, grantsPerMinute: 24 };
-  const { cluster, old, next } = stage(all, { pools: [lan, lan6], tuning: tuned });
+function nodeDrained(sim: Simulator): string | undefined {
+  const tuned = { ...lowWatermarks, grantBurst: 4, grantsPerMinute: 24 };
+  const { cluster, old, next } = setUp(sim, { pools: [lan, lan6], tuning: tuned });
   const names = Array.from({ length: 20 }, (_, index) => `web${index}`);
-  const had = names.map((name) => start(old, name));
+  const oldAddresses = names.map((name) => startContainer(old, name));
   wait(cluster, minute);
-  for (const name of names) stop(cluster, name);
+  for (const name of names) stopContainers(cluster, name);
   for (const name of names) next.containers.add(name);
   wait(cluster, 6_000);
   const moved = next.containers.running.filter(
-    ({ name = '', addresses }) => addresses.join() === had[names.indexOf(name)],
+    ({ name = '', addresses }) => addresses.join() === oldAddresses[names.indexOf(name)],
   );
   return moved.length === names.length
     ? cluster.violation?.message
     : `only ${moved.length} names moved`;
 }
 
-function expiredOrDropped(all: Testing): string | undefined {
-  const { cluster, old, next, address } = stage(all);
-  const other = start(old, 'other');
-  stop(cluster, 'vm');
+function expiredOrDropped(sim: Simulator): string | undefined {
+  const { cluster, old, next, address } = setUp(sim);
+  const other = startContainer(old, 'other');
+  stopContainers(cluster, 'vm');
   wait(cluster, 5_000);
   old.crash('crash', false);
-  if (start(next, 'vm') !== '') return 'a name lost its address before its time';
+  if (startContainer(next, 'vm') !== '') return 'a name lost its address before its time';
   wait(cluster, stickyMs);
   if (next.state?.names?.kept.size !== 1) return 'an expired name still keeps its address';
-  if ([address, ''].includes(start(next, 'vm'))) return 'an expired name is still blocked';
+  if ([address, ''].includes(startContainer(next, 'vm'))) return 'an expired name is still blocked';
   const prefix = cluster.space.prefixOf(Number(other) >> 8);
-  at(cluster, 0).take({ type: 'dropName', pool: lan.name, prefix });
+  nodeAt(cluster, 0).take({ type: 'dropName', pool: lan.name, prefix });
   wait(cluster, 1_000);
-  const fresh = start(next, 'other');
+  const fresh = startContainer(next, 'other');
   if (fresh === '') return 'a dropped name is still blocked';
   old.start();
   wait(cluster, minute);
-  stop(cluster, 'other');
-  return start(at(cluster, 3), 'other') === fresh
+  stopContainers(cluster, 'other');
+  return startContainer(nodeAt(cluster, 3), 'other') === fresh
     ? undefined
     : 'the name went back to its old address';
 }
 
-export const following = {
+export const stickyNameSituations = {
   movesAround,
   movesInCrowd,
   startedTwice,
@@ -383,12 +408,12 @@ export const following = {
   lastResortAwaited,
   keptDuringCooldown,
   keptAfterCooldown,
-  freeAfterSlowLastResort: (all: Testing) => freeAfterLastResort(all, 60, 1),
-  freeAfterLastResorts: (all: Testing) => freeAfterLastResort(all, 10, 7),
+  freeAfterSlowLastResort: (sim: Simulator) => freeAfterLastResort(sim, 60, 1),
+  freeAfterLastResorts: (sim: Simulator) => freeAfterLastResort(sim, 10, 7),
   freeAddressIsSlow,
   waitAfterPause,
-  openBehindOffline: (all: Testing) => lastResortBehindOffline(all, false),
-  reserveBehindOffline: (all: Testing) => lastResortBehindOffline(all, true),
+  openBehindOffline: (sim: Simulator) => lastResortBehindOffline(sim, false),
+  reserveBehindOffline: (sim: Simulator) => lastResortBehindOffline(sim, true),
   lastResortContended,
   movesOnRelease,
   nodeDrained,

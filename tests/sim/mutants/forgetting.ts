@@ -1,18 +1,27 @@
 // Situations in which an operator forgets a member that others can reach, or that has blocks in hold-down.
 import type { SimNode } from '@hedgerow/core/testing';
-import { at, clusterOf, forget, minute, separate, type Testing, tuning, wait } from './stage.ts';
+import {
+  cutLink,
+  forget,
+  minute,
+  nodeAt,
+  type Simulator,
+  startCluster,
+  tuning,
+  wait,
+} from './stage.ts';
 
 /** Only the operator's node cannot reach a member. That member is not forgotten, and keeps running. */
-export function cutFromOperator(all: Testing): string | undefined {
-  const cluster = clusterOf(all, 3, 5);
-  const victim = at(cluster, 2);
-  separate(cluster, at(cluster, 0), victim);
+export function cutFromOperator(sim: Simulator): string | undefined {
+  const cluster = startCluster(sim, 3, 5);
+  const victim = nodeAt(cluster, 2);
+  cutLink(cluster, nodeAt(cluster, 0), victim);
   wait(cluster, 5_000);
   forget(cluster, victim, true);
   wait(cluster, 15_000);
   // What only the operator's node accepted is met as soon as that one is needed.
   cluster.links.mendAll();
-  separate(cluster, at(cluster, 1), victim);
+  cutLink(cluster, nodeAt(cluster, 1), victim);
   victim.crash('read again', false);
   victim.start();
   wait(cluster, 2 * minute);
@@ -26,10 +35,10 @@ function hasHoldDown({ disk }: SimNode): boolean {
 }
 
 /** All but the heir can reach a forgotten member, so its blocks stay in hold-down. */
-export function cutFromHeir(all: Testing): string | undefined {
-  const cluster = clusterOf(all, 5, 6);
-  const [heir, victim] = [at(cluster, 0), at(cluster, 2)];
-  for (const node of cluster.nodes) if (node !== victim) separate(cluster, node, victim);
+export function cutFromHeir(sim: Simulator): string | undefined {
+  const cluster = startCluster(sim, 5, 6);
+  const [heir, victim] = [nodeAt(cluster, 0), nodeAt(cluster, 2)];
+  for (const node of cluster.nodes) if (node !== victim) cutLink(cluster, node, victim);
   wait(cluster, 5_000);
   forget(cluster, victim, false);
   wait(cluster, minute);
@@ -46,15 +55,15 @@ export function cutFromHeir(all: Testing): string | undefined {
 }
 
 /** A hold-down continues when the member that inherited it is forgotten with --now. */
-export function nowAtBoth(all: Testing): string | undefined {
-  const cluster = clusterOf(all, 6, 8);
-  const [heir, dead] = [at(cluster, 4), at(cluster, 2)];
-  all.bury(dead, 'die');
+export function nowAtBoth(sim: Simulator): string | undefined {
+  const cluster = startCluster(sim, 6, 8);
+  const [heir, dead] = [nodeAt(cluster, 4), nodeAt(cluster, 2)];
+  sim.bury(dead, 'die');
   wait(cluster, 5_000);
-  all.tellForget(heir, dead.member, false);
+  sim.tellForget(heir, dead.member, false);
   wait(cluster, minute);
   if (!hasHoldDown(heir)) return 'the situation does not come about: nothing rests';
-  all.bury(heir, 'die');
+  sim.bury(heir, 'die');
   wait(cluster, 5_000);
   forget(cluster, heir, true);
   wait(cluster, minute);

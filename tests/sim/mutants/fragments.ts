@@ -2,9 +2,18 @@
 import { signRecord } from '@hedgerow/core/entries';
 import type { Cluster, SimNode } from '@hedgerow/core/testing';
 import { guardiansOf, kill } from './replacing.ts';
-import { at, clusterOf, forget, minute, separate, type Testing, tuning, wait } from './stage.ts';
+import {
+  cutLink,
+  forget,
+  minute,
+  nodeAt,
+  type Simulator,
+  startCluster,
+  tuning,
+  wait,
+} from './stage.ts';
 
-const absent = 'the situation does not come about';
+const setupFailed = 'the situation does not come about';
 
 const pools = [
   { name: 'default', prefix: '10.32.0.0/16', blockLength: 26, subnet: 'pool' },
@@ -17,24 +26,28 @@ function holdingsOf({ cluster, member }: SimNode): readonly Holding[] {
   return cluster.registers.of(member).flatMap(({ holdings }) => holdings);
 }
 
-function heldBy(node: SimNode, kind: string): readonly Holding[] {
+function holdingsByKind(node: SimNode, kind: string): readonly Holding[] {
   const view = node.cluster.nodes[0]?.replica?.view;
   return holdingsOf(node).filter(({ record }) => view?.kindOf(record) === kind);
 }
 
 /** No node has announced a level yet. The heir, which is not the first node, has one record per holding of a forgotten member. */
-function afterForget(all: Testing, now: boolean, seed = 1): { cluster: Cluster; heir: SimNode } {
-  const cluster = clusterOf(all, seed, 11, { pools });
+function afterForget(sim: Simulator, now: boolean, seed = 1): { cluster: Cluster; heir: SimNode } {
+  const cluster = startCluster(sim, seed, 11, { pools });
   const victim = cluster.nodes.find(
     (node) =>
-      node.index > 0 && holdingsOf(node).length > 3 && !guardiansOf(node).includes(at(cluster, 0)),
+      node.index > 0 &&
+      holdingsOf(node).length > 3 &&
+      !guardiansOf(node).includes(nodeAt(cluster, 0)),
   ) as SimNode;
-  kill(all, victim);
+  kill(sim, victim);
   wait(cluster, minute);
   forget(cluster, victim, now);
   wait(cluster, minute);
-  const heir = cluster.nodes.find((node) => node.isUp && heldBy(node, 'reclaim').length > 2);
-  if (heir === undefined) throw new Error(`${absent}: no heir has fragments`);
+  const heir = cluster.nodes.find(
+    (node) => node.isUp && holdingsByKind(node, 'reclaim').length > 2,
+  );
+  if (heir === undefined) throw new Error(`${setupFailed}: no heir has fragments`);
   return { cluster, heir };
 }
 
@@ -46,12 +59,12 @@ function upgrade(nodes: readonly SimNode[]): void {
 }
 
 /** A container on this node requests the first address of a prefix. */
-function seek(node: SimNode, prefix: string): void {
+function requestAddress(node: SimNode, prefix: string): void {
   node.take({ type: 'wanted', pool: 'default', requested: prefix.replace(/\/\d+$/, '/32') });
 }
 
 /** What the checkers say once the cluster has been idle, or that it has a dispute although all are honest. */
-function verdict(cluster: Cluster): string | undefined {
+function firstProblem(cluster: Cluster): string | undefined {
   wait(cluster, 3 * minute);
   cluster.quiet = { sent: cluster.links.sent, steps: cluster.steps, sinceMs: cluster.nowMs };
   wait(cluster, 3 * minute);
@@ -62,31 +75,34 @@ function verdict(cluster: Cluster): string | undefined {
 }
 
 /** The heir coalesces the inherited space once the hold-down has ended, and others learn of it. */
-function heirCoalesces(all: Testing): string | undefined {
-  const { cluster, heir } = afterForget(all, false);
+function heirCoalesces(sim: Simulator): string | undefined {
+  const { cluster, heir } = afterForget(sim, false);
   const heldDown = (): readonly Holding[] =>
     holdingsOf(heir).filter(({ use }) => use === 'resting');
   const before = JSON.stringify(heldDown());
-  if (heldDown().length === 0) return `${absent}: nothing is in hold-down`;
+  if (heldDown().length === 0) return `${setupFailed}: nothing is in hold-down`;
   upgrade(cluster.nodes);
   wait(cluster, minute);
   if (JSON.stringify(heldDown()) !== before) return 'a block in hold-down got another record';
   wait(cluster, tuning.forgetRestMs);
   return (
-    verdict(cluster) ?? (heldBy(heir, 'coalesce').length > 0 ? undefined : 'nothing is coalesced')
+    firstProblem(cluster) ??
+    (holdingsByKind(heir, 'coalesce').length > 0 ? undefined : 'nothing is coalesced')
   );
 }
 
 /** The heir waits for its last guardian to be upgraded, but for no other member. */
-function oneGuardianIsOld(all: Testing): string | undefined {
-  const { cluster, heir } = afterForget(all, true);
+function oneGuardianIsOld(sim: Simulator): string | undefined {
+  const { cluster, heir } = afterForget(sim, true);
   const [old, ...others] = guardiansOf(heir).filter((node) => node !== heir) as [SimNode];
   upgrade([heir, ...others]);
   wait(cluster, minute);
   if (cluster.violation !== undefined) return cluster.violation.message;
   upgrade([old]);
   wait(cluster, minute);
-  return heldBy(heir, 'coalesce').length > 0 ? verdict(cluster) : 'nothing is coalesced';
+  return holdingsByKind(heir, 'coalesce').length > 0
+    ? firstProblem(cluster)
+    : 'nothing is coalesced';
 }
 
 /** Upgrades these nodes. As soon as the heir knows of it, `cut` is applied to its link to each other node. */
@@ -104,51 +120,51 @@ function proposeCutOff(
   for (const other of cluster.nodes) if (other !== heir) cut(other);
   wait(cluster, 2 * tuning.heartbeatMs);
   if (!heir.state?.register.writing?.some(({ change }) => change?.kind === 'coalesce'))
-    throw new Error(`${absent}: no write is under way`);
+    throw new Error(`${setupFailed}: no write is under way`);
 }
 
 /** While the heir's write waits, one of its guardians is replaced by an old agent. */
-function guardianBecomesOld(all: Testing): string | undefined {
-  const { cluster, heir } = afterForget(all, true);
+function guardianBecomesOld(sim: Simulator): string | undefined {
+  const { cluster, heir } = afterForget(sim, true);
   const before = guardiansOf(heir).filter((node) => node !== heir);
-  proposeCutOff(heir, [heir, ...before], (other) => separate(cluster, heir, other));
-  kill(all, before[0] as SimNode);
+  proposeCutOff(heir, [heir, ...before], (other) => cutLink(cluster, heir, other));
+  kill(sim, before[0] as SimNode);
   wait(cluster, 3 * minute);
   if (guardiansOf(heir).every(({ featureLevel }) => featureLevel === 1))
-    return `${absent}: no old agent became a guardian`;
+    return `${setupFailed}: no old agent became a guardian`;
   cluster.links.mendAll();
   wait(cluster, 2 * minute);
   return cluster.violation?.message;
 }
 
 /** The heir has an open block amid its fragments. */
-function withOpenBlock(all: Testing, seed = 1): { cluster: Cluster; heir: SimNode } {
-  const { cluster, heir } = afterForget(all, true, seed);
-  seek(heir, heldBy(heir, 'reclaim').at(-1)?.prefix ?? '');
+function withOpenBlock(sim: Simulator, seed = 1): { cluster: Cluster; heir: SimNode } {
+  const { cluster, heir } = afterForget(sim, true, seed);
+  requestAddress(heir, holdingsByKind(heir, 'reclaim').at(-1)?.prefix ?? '');
   wait(cluster, 5_000);
-  if (!heldBy(heir, 'reclaim').some(({ use }) => use === 'committed'))
-    throw new Error(`${absent}: no block has opened`);
+  if (!holdingsByKind(heir, 'reclaim').some(({ use }) => use === 'committed'))
+    throw new Error(`${setupFailed}: no block has opened`);
   return { cluster, heir };
 }
 
 /** While the heir's write waits, a guardian reclaims the reserve that it is about. */
-function reclaimedMeanwhile(all: Testing): string | undefined {
-  const { cluster, heir } = withOpenBlock(all);
+function reclaimedMeanwhile(sim: Simulator): string | undefined {
+  const { cluster, heir } = withOpenBlock(sim);
   const living = cluster.nodes.filter(({ isUp }) => isUp);
-  proposeCutOff(heir, living, (other) => separate(cluster, heir, other));
+  proposeCutOff(heir, living, (other) => cutLink(cluster, heir, other));
   wait(cluster, 2 * tuning.reclaimMs);
   if (holdingsOf(heir).some(({ use }) => use === 'reserve'))
-    return `${absent}: nothing is reclaimed`;
+    return `${setupFailed}: nothing is reclaimed`;
   cluster.links.mendAll();
-  return verdict(cluster);
+  return firstProblem(cluster);
 }
 
 /** The guardians decide and publish the heir's write, and die before the heir learns of it. A census returns its register. */
-function decidedUnknown(all: Testing): string | undefined {
-  const { cluster, heir } = withOpenBlock(all, 2);
-  const take = heir.take.bind(heir);
+function decidedUnknown(sim: Simulator): string | undefined {
+  const { cluster, heir } = withOpenBlock(sim, 2);
+  const deliver = heir.take.bind(heir);
   heir.take = (input) => {
-    if (input.type !== 'message' || input.message.type !== 'registerAnswer') take(input);
+    if (input.type !== 'message' || input.message.type !== 'registerAnswer') deliver(input);
   };
   proposeCutOff(
     heir,
@@ -156,21 +172,22 @@ function decidedUnknown(all: Testing): string | undefined {
     () => {},
   );
   heir.crash('test', false);
-  heir.take = take;
+  heir.take = deliver;
   wait(cluster, 2 * tuning.reclaimMs);
-  if (heldBy(heir, 'coalesce').length === 0) return `${absent}: no guardian published the record`;
+  if (holdingsByKind(heir, 'coalesce').length === 0)
+    return `${setupFailed}: no guardian published the record`;
   const lost = guardiansOf(heir).filter((node) => node !== heir && node.index > 0);
   for (const fault of ['dieBeyond', 'forgetUnsafe']) cluster.tried.add(fault);
-  for (const node of lost) kill(all, node);
+  for (const node of lost) kill(sim, node);
   heir.start();
   wait(cluster, minute);
-  all.tellGiveUp(
-    at(cluster, 0),
+  sim.tellGiveUp(
+    nodeAt(cluster, 0),
     lost.map(({ member }) => member),
   );
   wait(cluster, 3 * minute);
   if (heir.replica?.registers.givenBack(heir.member) === undefined)
-    return `${absent}: the register is not returned`;
+    return `${setupFailed}: the register is not returned`;
   const stale = holdingsOf(heir).find(
     ({ pool, prefix, record }) => heir.replica?.view.lookup(pool, prefix)?.record !== record,
   );
@@ -178,9 +195,9 @@ function decidedUnknown(all: Testing): string | undefined {
 }
 
 /** A second record for one of the heir's fragments appears before it coalesces them. */
-function fragmentIsDisputed(all: Testing): string | undefined {
-  const { cluster, heir } = afterForget(all, true);
-  const [held] = heldBy(heir, 'reclaim') as [Holding];
+function fragmentIsDisputed(sim: Simulator): string | undefined {
+  const { cluster, heir } = afterForget(sim, true);
+  const [held] = holdingsByKind(heir, 'reclaim') as [Holding];
   const entries = heir.replica?.ids().map((id) => heir.replica?.get(id)) ?? [];
   const reclaim = entries.find(
     (entry) =>
@@ -189,15 +206,16 @@ function fragmentIsDisputed(all: Testing): string | undefined {
       entry.body.prefix === held.prefix,
   );
   const victim = cluster.nodes.find(({ isDead }) => isDead) as SimNode;
-  if (reclaim?.type !== 'ownership') return `${absent}: the reclaim is not in the set`;
-  const { member: owner } = at(cluster, 0);
+  if (reclaim?.type !== 'ownership') return `${setupFailed}: the reclaim is not in the set`;
+  const { member: owner } = nodeAt(cluster, 0);
   const second = signRecord(victim.signer, { ...reclaim.body, owner, kind: 'grant' });
   cluster.liars.add(victim.member);
   cluster.tried.add('equivocate');
   // This input publishes whatever it is given.
-  at(cluster, 0).take({ type: 'membership', entries: [second as never] });
+  nodeAt(cluster, 0).take({ type: 'membership', entries: [second as never] });
   wait(cluster, 5_000);
-  if (!heir.replica?.view.lookup(held.pool, held.prefix)?.disputed) return `${absent}: no dispute`;
+  if (!heir.replica?.view.lookup(held.pool, held.prefix)?.disputed)
+    return `${setupFailed}: no dispute`;
   upgrade(cluster.nodes);
   wait(cluster, minute);
   const isKept = holdingsOf(heir).some(({ record }) => record === held.record);
@@ -205,12 +223,12 @@ function fragmentIsDisputed(all: Testing): string | undefined {
 }
 
 /** One of two members has fragments, and its disk is restored from a snapshot that has all its grants. */
-function aloneAndRestored(all: Testing): string | undefined {
-  const cluster = clusterOf(all, 2, 2);
-  const [owner, other] = [at(cluster, 0), at(cluster, 1)];
+function aloneAndRestored(sim: Simulator): string | undefined {
+  const cluster = startCluster(sim, 2, 2);
+  const [owner, other] = [nodeAt(cluster, 0), nodeAt(cluster, 1)];
   const move = (to: SimNode, block: string): boolean => {
     for (let times = 0; times < 30; times += 1) {
-      seek(to, block);
+      requestAddress(to, block);
       wait(cluster, 2_000);
       if (to.replica?.view.lookup('default', block)?.owner === to.member) return true;
     }
@@ -223,8 +241,9 @@ function aloneAndRestored(all: Testing): string | undefined {
   const block = lastReserve();
   // The block moves between two heartbeats, so that the disk's copy is from before any coalescing.
   wait(cluster, 3_000);
-  if (!move(other, block) || !move(owner, block)) return `${absent}: ${block} does not move`;
-  if (heldBy(owner, 'coalesce').length > 0) return `${absent}: it has coalesced already`;
+  if (!move(other, block) || !move(owner, block)) return `${setupFailed}: ${block} does not move`;
+  if (holdingsByKind(owner, 'coalesce').length > 0)
+    return `${setupFailed}: it has coalesced already`;
   const { length } = owner.disk.history;
   upgrade(cluster.nodes);
   wait(cluster, minute);
@@ -238,7 +257,7 @@ function aloneAndRestored(all: Testing): string | undefined {
 }
 
 /** By name. */
-export const fragments = {
+export const fragmentSituations = {
   heirCoalesces,
   oneGuardianIsOld,
   guardianBecomesOld,

@@ -1,12 +1,12 @@
 // A situation for a mutant around guardians that are lost: a register that is given back.
 import { type Cluster, type SimNode, tellGiveUp } from '@hedgerow/core/testing';
-import { at, clusterOf, minute, separate, type Testing, wait } from './stage.ts';
+import { cutLink, minute, nodeAt, type Simulator, startCluster, wait } from './stage.ts';
 
 /** An operator force-forgets these nodes, on the first node. */
 function forceForget(cluster: Cluster, lost: readonly SimNode[]): void {
   cluster.tried.add('forgetUnsafe');
   tellGiveUp(
-    at(cluster, 0),
+    nodeAt(cluster, 0),
     lost.map(({ member }) => member),
   );
 }
@@ -21,19 +21,19 @@ function guardiansOf(cluster: Cluster, { member }: SimNode): readonly SimNode[] 
  * A heir takes the reserve of a silent member, then it and other guardians die. The member gets its register back, as its
  * own disk has it, but for what the view gives to the heir.
  */
-export function givenBackAfterReclaim(all: Testing): string | undefined {
-  const cluster = clusterOf(all, 1, 7);
+export function givenBackAfterReclaim(sim: Simulator): string | undefined {
+  const cluster = startCluster(sim, 1, 7);
   for (const fault of ['dieBeyond', 'forget']) cluster.tried.add(fault);
-  const silent = at(cluster, 3);
+  const silent = nodeAt(cluster, 3);
   const decided = () => cluster.registers.of(silent.member)[0]?.holdings ?? [];
   const hasReserve = (): boolean => decided().some(({ use }) => use === 'reserve');
   if (!hasReserve()) return 'the situation does not come about: it has no reserve';
-  for (const node of cluster.nodes) if (node !== silent) separate(cluster, silent, node);
+  for (const node of cluster.nodes) if (node !== silent) cutLink(cluster, silent, node);
   for (let times = 0; times < 40 && hasReserve(); times += 1) wait(cluster, minute);
   if (hasReserve()) return 'the situation does not come about: nobody takes the reserve';
-  const lost = guardiansOf(cluster, silent).filter((node) => node !== at(cluster, 0));
+  const lost = guardiansOf(cluster, silent).filter((node) => node !== nodeAt(cluster, 0));
   const epoch = cluster.registers.setsOf(silent.member)[0]?.epoch ?? 0;
-  for (const node of lost) all.bury(node, 'die');
+  for (const node of lost) sim.bury(node, 'die');
   cluster.links.mendAll();
   wait(cluster, minute);
   forceForget(cluster, lost);
@@ -41,20 +41,22 @@ export function givenBackAfterReclaim(all: Testing): string | undefined {
   if ((cluster.registers.setsOf(silent.member)[0]?.epoch ?? 0) <= epoch) {
     return 'the situation does not come about: it gets nothing back';
   }
-  const others = decided().find(({ pool, prefix }) => {
+  const foreignHolding = decided().find(({ pool, prefix }) => {
     return silent.replica?.view.lookup(pool, prefix)?.owner !== silent.member;
   });
-  return others && `a member holds ${others.prefix}, which the view gives to another`;
+  return (
+    foreignHolding && `a member holds ${foreignHolding.prefix}, which the view gives to another`
+  );
 }
 
 /** Four machines that guard each other: none of them keeps a quorum when all are lost. The first is the one to look at. */
-function closeCircle(cluster: Cluster): readonly SimNode[] {
+function findMutualGuardians(cluster: Cluster): readonly SimNode[] {
   const others = cluster.nodes.slice(1);
   const choose = (from: number, chosen: readonly SimNode[]): readonly SimNode[] => {
     if (chosen.length === 4) {
-      const within = (node: SimNode): number =>
+      const countChosenGuardians = (node: SimNode): number =>
         guardiansOf(cluster, node).filter((each) => chosen.includes(each)).length;
-      return chosen.every((node) => within(node) >= 2) ? chosen : [];
+      return chosen.every((node) => countChosenGuardians(node) >= 2) ? chosen : [];
     }
     for (let index = from; index < others.length; index += 1) {
       const found = choose(index + 1, [...chosen, others[index] as SimNode]);
@@ -69,13 +71,13 @@ function closeCircle(cluster: Cluster): readonly SimNode[] {
  * Four machines are force-forgotten. A guardian of one of them answers the census while its disk fails, and is killed.
  * These five then start in a partition of their own, and must decide nothing.
  */
-export function fencedFirst(all: Testing): string | undefined {
-  const cluster = clusterOf(all, 14, 8);
+export function fencedFirst(sim: Simulator): string | undefined {
+  const cluster = startCluster(sim, 14, 8);
   for (const fault of ['dieBeyond', 'writeError']) cluster.tried.add(fault);
-  const lost = closeCircle(cluster);
+  const lost = findMutualGuardians(cluster);
   const [owner] = lost;
-  const keepers = owner === undefined ? [] : guardiansOf(cluster, owner);
-  const third = keepers.find((node) => node !== at(cluster, 0) && !lost.includes(node));
+  const guardians = owner === undefined ? [] : guardiansOf(cluster, owner);
+  const third = guardians.find((node) => node !== nodeAt(cluster, 0) && !lost.includes(node));
   if (owner === undefined || third === undefined) {
     return 'the situation does not come about: nobody guards the right ones';
   }
@@ -89,11 +91,11 @@ export function fencedFirst(all: Testing): string | undefined {
   }
   if (third.isUp) return 'the situation does not come about: it does not answer';
   third.writeErrors = 0;
-  const apart = [...lost, third];
-  for (const node of apart) {
-    for (const other of cluster.nodes) if (!apart.includes(other)) separate(cluster, node, other);
+  const isolated = [...lost, third];
+  for (const node of isolated) {
+    for (const other of cluster.nodes) if (!isolated.includes(other)) cutLink(cluster, node, other);
   }
-  for (const node of apart) node.start();
+  for (const node of isolated) node.start();
   wait(cluster, 5 * minute);
   return owner.state?.booted
     ? 'a member writes again after its guardian answered a census'

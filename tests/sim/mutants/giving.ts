@@ -1,70 +1,70 @@
 // Mutants of the donor: what leaves an estate, under which counter, and for how long it is kept.
-import { type Mutant, mutant, shownIn } from './types.ts';
+import { type Mutant, mutant, withSituation } from './types.ts';
 
-const change = 'estate/change.ts';
-const donor = 'cluster/exchange/donor.ts';
-const outbox = 'cluster/exchange/outbox.ts';
-const pick = 'estate/pick.ts';
+const changeFile = 'estate/change.ts';
+const donorFile = 'cluster/exchange/donor.ts';
+const outboxFile = 'cluster/exchange/outbox.ts';
+const pickFile = 'estate/pick.ts';
 
 export const grantMutants: readonly Mutant[] = [
   mutant(
     'keepWhatIsGiven',
     "granted space stays in the donor's holdings",
-    change,
+    changeFile,
     '    holdings: left,',
     '    holdings: left.length < 0 ? left : estate.holdings,',
   ),
   mutant(
     'outNotRaised',
     'the counter of sent grants is not written',
-    change,
+    changeFile,
     '    out: { ...estate.out, [to]: counter },',
     '    out: { ...estate.out, [to]: last },',
   ),
   mutant(
     'forgetOutbox',
     'a grant is sent once and not kept until it is acknowledged',
-    change,
+    changeFile,
     '{ to, counter, record, ...carried, ...(change.rest && { rest: true }) },',
     '',
   ),
   mutant(
     'ackDropsAll',
     'an acknowledgement drops later grants too',
-    change,
+    changeFile,
     'entry.to !== change.to || entry.counter > change.counter,',
     'entry.to !== change.to,',
   ),
   mutant(
     'ackDropsOthers',
     'an acknowledgement drops grants to others',
-    change,
+    changeFile,
     'entry.to !== change.to || entry.counter > change.counter,',
     'entry.counter > change.counter,',
   ),
   mutant(
     'ackAnyCounter',
     'an acknowledgement of a grant that was never sent is accepted',
-    outbox,
+    outboxFile,
     '  if (message.counter > (estate.out[from] ?? 0)) return;',
     '',
   ),
-  shownIn(
+  withSituation(
     'counterAhead',
     mutant(
       'believeCounters',
       'a counter above the last sent grant counts as an acknowledgement',
-      donor,
+      donorFile,
       '  if (inCounter > given) {',
       '  if (inCounter > given + 1_000_000) {',
     ),
   ),
-  shownIn(
+  withSituation(
     'grantLost',
     mutant(
       'neverResend',
       'an unacknowledged grant is not sent again',
-      outbox,
+      outboxFile,
       '    resendTo(turn, to, 0);\n    partner.resendAtMs',
       '    partner.resendAtMs',
     ),
@@ -74,18 +74,18 @@ export const grantMutants: readonly Mutant[] = [
     says: 'open blocks are granted',
     patches: [
       {
-        file: pick,
+        file: pickFile,
         search: "mergePrefixes(ofUse(holdings, pool, 'reserve').map((h) => prefixOf(h.prefix)))",
         replace:
           'mergePrefixes(holdings.filter((h) => h.pool === pool).map((h) => prefixOf(h.prefix)))',
       },
-      { file: change, search: 'part.use === use &&', replace: '' },
+      { file: changeFile, search: 'part.use === use &&', replace: '' },
     ],
   },
   mutant(
     'sameVersion',
     'a grant keeps the version of its predecessor',
-    pick,
+    pickFile,
     'Math.max(...parts.map((part) => part.version)) + 1;',
     'Math.max(...parts.map((part) => part.version));',
   ),
@@ -94,18 +94,22 @@ export const grantMutants: readonly Mutant[] = [
     says: 'a grant names only one of its predecessors',
     patches: [
       {
-        file: pick,
+        file: pickFile,
         search: 'const predecessors = parts.map((part) => part.record);',
         replace: 'const predecessors = parts.slice(0, 1).map((part) => part.record);',
       },
       // Else the estate refuses what the donor made, and nobody ever sees it.
-      { file: change, search: 'record.body.predecessors.includes(part.record)', replace: 'true' },
+      {
+        file: changeFile,
+        search: 'record.body.predecessors.includes(part.record)',
+        replace: 'true',
+      },
     ],
   },
   mutant(
     'staleProvesRollback',
     'an old request counts as proof that its sender was rolled back',
-    donor,
+    donorFile,
     'const isProven = denies !== undefined && denies <= acknowledged && inCounter < denies;',
     'const isProven = denies === undefined || inCounter < denies;',
   ),
@@ -130,7 +134,7 @@ export const grantMutants: readonly Mutant[] = [
     ...mutant(
       'lastBlocksCirculate',
       'reserve is granted to nodes that only top up their own reserve',
-      donor,
+      donorFile,
       'return needed ? 0 : watermarksOf(state, pool).reserveBlocks;',
       'return needed ? 0 : 0;',
     ),

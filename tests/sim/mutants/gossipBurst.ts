@@ -1,6 +1,6 @@
 // Gossip under load. The situation returns what is wrong, or nothing.
 import type { Cluster, Parcel, SimNode } from '@hedgerow/core/testing';
-import { at, minute, type Testing, wait } from './stage.ts';
+import { minute, nodeAt, type Simulator, wait } from './stage.ts';
 
 const size = 16;
 
@@ -19,7 +19,7 @@ function isKnownToAll({ nodes }: Cluster, authors: readonly SimNode[], name: str
 }
 
 /** One change; a burst of changes; and another burst, in which a quarter of the nodes crash while their batches wait. */
-export function gossipBurst({ allCheckers, Cluster }: Testing): string | undefined {
+export function gossipBurst({ allCheckers, Cluster }: Simulator): string | undefined {
   const sent = { updates: 0, messages: 0 };
   const counts = (parcel: Parcel): void => {
     if (!('update' in parcel)) return;
@@ -34,9 +34,10 @@ export function gossipBurst({ allCheckers, Cluster }: Testing): string | undefin
   });
   const { nodes } = cluster;
   wait(cluster, minute);
-  rename([at(cluster, 3)], 'quiet');
+  rename([nodeAt(cluster, 3)], 'quiet');
   wait(cluster, 50);
-  if (!isKnownToAll(cluster, [at(cluster, 3)], 'quiet')) return 'a quiet cluster delays an update';
+  if (!isKnownToAll(cluster, [nodeAt(cluster, 3)], 'quiet'))
+    return 'a quiet cluster delays an update';
   Object.assign(sent, { updates: 0, messages: 0 });
   for (const name of ['one', 'two', 'three', 'four']) rename(nodes, name);
   wait(cluster, 500);

@@ -7,28 +7,33 @@ import { wait } from './stage.ts';
 type Input = Parameters<SimNode['take']>[0];
 export type Grant = Extract<Message, { type: 'grant' }>;
 
-export const notStaged = 'the situation does not come about';
+export const setupFailed = 'the situation does not come about';
 
 export function estateOf({ cluster, member }: SimNode): Estate {
   return cluster.registers.of(member)[0] as Estate;
 }
 
 /** From now on the node gets no input that `isLost` selects. */
-export function lose(node: SimNode, isLost: (input: Input) => boolean): void {
-  const take = node.take.bind(node);
-  node.take = (input) => (isLost(input) ? undefined : take(input));
+export function dropInputs(node: SimNode, isLost: (input: Input) => boolean): void {
+  const deliver = node.take.bind(node);
+  node.take = (input) => (isLost(input) ? undefined : deliver(input));
 }
 
 /** The recipient requests one block, by default the first of the donor's reserve. Returns the grant as it arrived. */
-export function move(cluster: Cluster, donor: SimNode, recipient: SimNode, wanted?: Grant): Grant {
+export function grantBlock(
+  cluster: Cluster,
+  donor: SimNode,
+  recipient: SimNode,
+  earlierGrant?: Grant,
+): Grant {
   const { name: pool, blockLength: length } = cluster.genesis.pools[0] ?? {
     name: '',
     blockLength: 0,
   };
   const reserve = estateOf(donor).holdings.find(({ use }) => use === 'reserve');
-  const block = wanted?.record.body.prefix ?? `${reserve?.prefix.split('/')[0]}/${length}`;
+  const block = earlierGrant?.record.body.prefix ?? `${reserve?.prefix.split('/')[0]}/${length}`;
   let grant: Grant | undefined;
-  lose(recipient, (input) => {
+  dropInputs(recipient, (input) => {
     if (input.type === 'message' && input.message.type === 'grant') grant ??= input.message;
     return false;
   });
@@ -36,12 +41,12 @@ export function move(cluster: Cluster, donor: SimNode, recipient: SimNode, wante
   const message = { type: 'request', pool, length, needed: true, inCounter, block } as const;
   donor.take({ type: 'message', from: recipient.member, message });
   wait(cluster, 2_000);
-  if (grant === undefined) throw new Error(`${notStaged}: ${donor.name} does not grant ${block}`);
+  if (grant === undefined) throw new Error(`${setupFailed}: ${donor.name} does not grant ${block}`);
   return grant;
 }
 
 /** Three members with reserve, of which the first two have had no dealings. */
-export function cast(
+export function pickGrantNodes(
   cluster: Cluster,
 ): readonly [donor: SimNode, recipient: SimNode, third: SimNode] {
   const nodes = cluster.nodes.slice(1);
@@ -52,10 +57,13 @@ export function cast(
     const third = others.find((each) => each !== recipient);
     if (recipient !== undefined && third !== undefined) return [donor, recipient, third];
   }
-  throw new Error(`${notStaged}: all members have traded`);
+  throw new Error(`${setupFailed}: all members have traded`);
 }
 
-export function twoHolders(cluster: Cluster, { record: { body } }: Grant): string | undefined {
+export function checkSingleHolder(
+  cluster: Cluster,
+  { record: { body } }: Grant,
+): string | undefined {
   const { from: block } = cluster.space.range(body.pool, body.prefix);
   const holders = cluster.registers.all().filter(({ holdings }) =>
     holdings.some(({ pool, prefix }) => {

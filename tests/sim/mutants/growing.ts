@@ -1,20 +1,20 @@
 // Breakages of pools that grow.
-import { type Mutant, mutant, shownIn } from './types.ts';
+import { type Mutant, mutant, withSituation } from './types.ts';
 
-const growth = 'membership/pools.ts';
+const growthFile = 'membership/pools.ts';
 
-export const growing: readonly Mutant[] = [
+export const growthMutants: readonly Mutant[] = [
   mutant(
     'growOverOthers',
     'a pool grows without a look at the other pools',
-    growth,
+    growthFile,
     '  return checkPools(pools.map((each) => (each === now ? grown : each)));',
     '  return { ok: true, value: pools.map((each) => (each === now ? grown : each)) };',
   ),
   mutant(
     'growFromEarlier',
     'a growth is carried out although the pool has grown since it was requested',
-    growth,
+    growthFile,
     'now?.prefix !== grows ||',
     'now === undefined ||',
   ),
@@ -28,15 +28,15 @@ export const growing: readonly Mutant[] = [
   mutant(
     'growFreesEnds',
     'a grown pool allocates its former network and broadcast addresses',
-    growth,
+    growthFile,
     '  if (kept.length === 0) return pinned;',
     '  if (kept.length >= 0) return pinned;',
   ),
   mutant(
     'growMovesGateway',
     'the default gateway moves when a pool grows downwards',
-    growth,
+    growthFile,
     'router === undefined ? pool :',
     'router !== undefined ? pool :',
   ),
-].map((each) => shownIn('grownApart', each));
+].map((each) => withSituation('grownApart', each));

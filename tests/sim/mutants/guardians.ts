@@ -1,8 +1,8 @@
 // Breakages of the change of guardians: Stop, seed, and what is no end.
-import { type Mutant, mutant, shownIn } from './types.ts';
+import { type Mutant, mutant, withSituation } from './types.ts';
 
 const handlerFile = 'register/judge.ts';
-const decideFrom = 'register/decideFrom.ts';
+const decideFromFile = 'register/decideFrom.ts';
 
 export const guardians: readonly Mutant[] = [
   {
@@ -10,19 +10,19 @@ export const guardians: readonly Mutant[] = [
     says: "new guardians start from one old guardian's value, without a reconfiguration value",
     patches: [
       {
-        file: decideFrom,
+        file: decideFromFile,
         search:
           "return advance(rules, state, ballot, top, stopStep(top, goal)) ?? made('conflict');",
         replace:
           'return seedNext(rules, state, { from: state.set, stop: { ...top.cell, ...stopStep<C>(top as never, goal), next: goal.next }, ballot: top.ballot, votes: [] } as never);',
       },
       {
-        file: decideFrom,
+        file: decideFromFile,
         search: '    return advance(rules, state, standing, current, stopStep(current, goal));',
         replace: '    return undefined;',
       },
       {
-        file: decideFrom,
+        file: decideFromFile,
         search: 'import { advance, askAll, finish, repropose }',
         replace: 'import { advance, askAll, finish, seedNext, repropose }',
       },
@@ -56,7 +56,7 @@ export const guardians: readonly Mutant[] = [
     says: 'old guardians keep accepting after a reconfiguration',
     patches: [
       {
-        file: decideFrom,
+        file: decideFromFile,
         search: 'if (top.cell.next !== undefined) return',
         replace: "if (top.cell.next !== undefined && goal.kind === 'move') return",
       },
@@ -90,7 +90,7 @@ export const guardians: readonly Mutant[] = [
       },
     ],
   },
-  shownIn(
+  withSituation(
     'oneIsNotReady',
     mutant(
       'moveBeforeReady',
@@ -100,7 +100,7 @@ export const guardians: readonly Mutant[] = [
       'ready.length < quorumOf(next)',
     ),
   ),
-  shownIn(
+  withSituation(
     'guardianDies',
     mutant(
       'replaceLate',
@@ -110,7 +110,7 @@ export const guardians: readonly Mutant[] = [
       'return [];',
     ),
   ),
-  shownIn(
+  withSituation(
     'guardianOfDeadDies',
     mutant(
       'deadOwnerWaits',
@@ -120,7 +120,7 @@ export const guardians: readonly Mutant[] = [
       '',
     ),
   ),
-  shownIn(
+  withSituation(
     'guardianOfDeadDies',
     mutant(
       'noVoteForSubstitute',
@@ -130,7 +130,7 @@ export const guardians: readonly Mutant[] = [
       '',
     ),
   ),
-  shownIn(
+  withSituation(
     'twoDieAtOnce',
     mutant(
       'fourForAll',
@@ -140,7 +140,7 @@ export const guardians: readonly Mutant[] = [
       'largeSetFrom = 10;',
     ),
   ),
-  shownIn(
+  withSituation(
     'oneFlaps',
     mutant(
       'drawFlapping',
@@ -150,7 +150,7 @@ export const guardians: readonly Mutant[] = [
       'isRepeated: false',
     ),
   ),
-  shownIn(
+  withSituation(
     'halves',
     mutant(
       'moveWithoutQuorum',
@@ -160,7 +160,7 @@ export const guardians: readonly Mutant[] = [
       '',
     ),
   ),
-  shownIn(
+  withSituation(
     'oneOfFourIsDown',
     mutant(
       'shrinkEarly',

@@ -3,8 +3,8 @@ import type { Checker, Cluster, SimNode } from '@hedgerow/core/testing';
 import { equivocate } from '../../../packages/core/src/testing/events/malice.ts';
 import { syncStickyNames } from '../../../packages/core/src/testing/machine/names.ts';
 import { claimsRunDir } from '../../../packages/node-agent/src/testing/claimsRunDir.ts';
-import { start } from './following.ts';
-import { at, forget, minute, privateState, separate, type Testing, wait } from './stage.ts';
+import { startContainer } from './following.ts';
+import { cutLink, forget, minute, nodeAt, privateState, type Simulator, wait } from './stage.ts';
 
 const vm = 'virt-launcher-db';
 const lan = {
@@ -15,7 +15,7 @@ const lan = {
   stickyMs: 20_000,
 } as const;
 const lan6 = { ...lan, name: 'six', prefix: 'fd00::/125', blockLength: 128 };
-/** Names expire, reserve is reclaimed and hold-downs end within `longMs`. */
+/** Names expire, reserve is reclaimed and hold-downs end within `allTimeoutsMs`. */
 const tuning = {
   heartbeatMs: 5_000,
   reclaimMs: 30_000,
@@ -24,10 +24,10 @@ const tuning = {
   lowFree: 1,
   highFree: 1,
 };
-const longMs = 90_000;
+const allTimeoutsMs = 90_000;
 
-interface Stage {
-  readonly all: Testing;
+interface Fixture {
+  readonly all: Simulator;
   readonly cluster: Cluster;
   readonly holder: SimNode;
   readonly target: SimNode;
@@ -41,10 +41,10 @@ interface Stage {
 }
 
 /** The VM runs on `holder`. */
-function stage(all: Testing, more: object = {}, name = vm): Stage {
-  let made: Stage | undefined;
-  const watcher: Checker = { invariant: 'own', says: '', stepped: () => void made?.onStep?.() };
-  const checkers = () => [...all.allCheckers(), watcher];
+function setUp(sim: Simulator, overrides: object = {}, name = vm): Fixture {
+  let fixture: Fixture | undefined;
+  const watcher: Checker = { invariant: 'own', says: '', stepped: () => void fixture?.onStep?.() };
+  const checkers = () => [...sim.allCheckers(), watcher];
   const options = {
     checkers,
     tolerated: ['L1'],
@@ -53,13 +53,13 @@ function stage(all: Testing, more: object = {}, name = vm): Stage {
     featureLevels: [3],
     runDir: claimsRunDir,
   };
-  const cluster = new all.Cluster(7, 5, { ...options, ...more });
+  const cluster = new sim.Cluster(7, 5, { ...options, ...overrides });
   wait(cluster, minute);
-  const [target, holder, other] = [at(cluster, 1), at(cluster, 2), at(cluster, 3)];
-  const addresses = start(holder, name);
+  const [target, holder, other] = [nodeAt(cluster, 1), nodeAt(cluster, 2), nodeAt(cluster, 3)];
+  const addresses = startContainer(holder, name);
   const prefix = cluster.space.prefixOf(Number.parseInt(addresses, 10) >> 8);
-  made = { all, cluster, holder, target, other, addresses, prefix };
-  return made;
+  fixture = { all: sim, cluster, holder, target, other, addresses, prefix };
+  return fixture;
 }
 
 function endPod({ containers }: SimNode): void {
@@ -67,7 +67,7 @@ function endPod({ containers }: SimNode): void {
   if (index >= 0) containers.del(index);
 }
 
-function runs({ containers }: SimNode): boolean {
+function runsVm({ containers }: SimNode): boolean {
   return containers.running.some(({ name }) => name === vm);
 }
 
@@ -80,12 +80,15 @@ function phaseOn({ state }: SimNode, prefix: string): string | undefined {
 }
 
 function isolate(node: SimNode): void {
-  for (const other of node.cluster.nodes) if (other !== node) separate(node.cluster, node, other);
+  for (const other of node.cluster.nodes) if (other !== node) cutLink(node.cluster, node, other);
 }
 
 /** Drops the VM's name, lets every timeout pass, and asks for all addresses on all nodes. True if a container got the VM's. */
-function isTakenFrom({ cluster, prefix, addresses }: Stage, afterMs = longMs): boolean {
-  at(cluster, 0).take({ type: 'dropName', pool: lan.name, prefix });
+function canStealAddress(
+  { cluster, prefix, addresses }: Fixture,
+  afterMs = allTimeoutsMs,
+): boolean {
+  nodeAt(cluster, 0).take({ type: 'dropName', pool: lan.name, prefix });
   wait(cluster, afterMs);
   for (const node of cluster.nodes) {
     node.take({ type: 'wanted', pool: lan.name, requested: prefix });
@@ -103,7 +106,7 @@ function isTakenFrom({ cluster, prefix, addresses }: Stage, afterMs = longMs): b
 }
 
 /** The handover is over: this node has the address in an open block, and no promise is left. */
-function whyNotSettled({ cluster, prefix }: Stage, owner: SimNode): string | undefined {
+function whyNotSettled({ cluster, prefix }: Fixture, owner: SimNode): string | undefined {
   wait(cluster, 30_000);
   if (cluster.violation !== undefined) return cluster.violation.message;
   const holding = holdingOn(owner, prefix);
@@ -114,132 +117,138 @@ function whyNotSettled({ cluster, prefix }: Stage, owner: SimNode): string | und
 }
 
 /** Both pods run. */
-function midway(all: Testing, more: object = {}): Stage & { readonly problem: string | undefined } {
-  const made = stage(all, more);
-  const got = start(made.target, vm);
+function startHandover(
+  sim: Simulator,
+  overrides: object = {},
+): Fixture & { readonly problem: string | undefined } {
+  const fixture = setUp(sim, overrides);
+  const allocated = startContainer(fixture.target, vm);
   const problem =
-    got === made.addresses && got !== ''
+    allocated === fixture.addresses && allocated !== ''
       ? undefined
-      : `the second pod has [${got}], not [${made.addresses}]`;
-  return Object.assign(made, { problem });
+      : `the second pod has [${allocated}], not [${fixture.addresses}]`;
+  return Object.assign(fixture, { problem });
 }
 
-function vmMovesAround(all: Testing): string | undefined {
-  const made = stage(all, { pools: [lan, lan6] });
-  const { cluster, holder, target, other, addresses } = made;
+function vmMovesAround(sim: Simulator): string | undefined {
+  const fixture = setUp(sim, { pools: [lan, lan6] });
+  const { cluster, holder, target, other, addresses } = fixture;
   let from = holder;
   for (const to of [target, other, target, holder]) {
-    const got = start(to, vm, 4_000);
-    if (got !== addresses || got === '')
-      return `the second pod on ${to.name} has [${got}], not [${addresses}]`;
+    const allocated = startContainer(to, vm, 4_000);
+    if (allocated !== addresses || allocated === '')
+      return `the second pod on ${to.name} has [${allocated}], not [${addresses}]`;
     endPod(from);
     wait(cluster, 3_000);
-    if (phaseOn(to, made.prefix) !== 'open') return `the block is not open on ${to.name}`;
+    if (phaseOn(to, fixture.prefix) !== 'open') return `the block is not open on ${to.name}`;
     from = to;
   }
-  return whyNotSettled(made, holder);
+  return whyNotSettled(fixture, holder);
 }
 
-function vmStays(all: Testing): string | undefined {
-  const made = midway(all);
-  endPod(made.target);
-  const problem = made.problem ?? whyNotSettled(made, made.holder);
+function vmStays(sim: Simulator): string | undefined {
+  const fixture = startHandover(sim);
+  endPod(fixture.target);
+  const problem = fixture.problem ?? whyNotSettled(fixture, fixture.holder);
   if (problem !== undefined) return problem;
-  if (phaseOn(made.holder, made.prefix) !== 'open') return 'the block did not open again';
-  return start(made.other, vm) === made.addresses ? undefined : 'the VM cannot migrate again';
+  if (phaseOn(fixture.holder, fixture.prefix) !== 'open') return 'the block did not open again';
+  return startContainer(fixture.other, vm) === fixture.addresses
+    ? undefined
+    : 'the VM cannot migrate again';
 }
 
 /** Onward, back, and on a node that has a pod already. */
-function noThirdPod(all: Testing): string | undefined {
-  const made = midway(all);
-  const { cluster, holder, target, other } = made;
+function noThirdPod(sim: Simulator): string | undefined {
+  const fixture = startHandover(sim);
+  const { cluster, holder, target, other } = fixture;
   for (const node of [other, other, holder, target])
-    if (start(node, vm) !== '') return `a third pod started on ${node.name}`;
+    if (startContainer(node, vm) !== '') return `a third pod started on ${node.name}`;
   isolate(target);
   endPod(holder);
-  if (start(holder, vm) !== '') return 'the VM went back before the handover had ended';
+  if (startContainer(holder, vm) !== '') return 'the VM went back before the handover had ended';
   cluster.links.mendAll();
-  return made.problem ?? whyNotSettled(made, target);
+  return fixture.problem ?? whyNotSettled(fixture, target);
 }
 
 /** These two names have one 32-bit hash. */
-const [namesake, itsTwin] = ['virt-launcher-4akfgm', 'virt-launcher-cni914'];
+const [collidingName, otherCollidingName] = ['virt-launcher-4akfgm', 'virt-launcher-cni914'];
 
-function namesakeRefused(all: Testing): string | undefined {
-  const made = stage(all, {}, namesake);
-  if (start(made.target, itsTwin) !== '') return 'another VM with the same hash got an address';
-  return whyNotSettled(made, made.holder);
+function namesakeRefused(sim: Simulator): string | undefined {
+  const fixture = setUp(sim, {}, collidingName);
+  if (startContainer(fixture.target, otherCollidingName) !== '')
+    return 'another VM with the same hash got an address';
+  return whyNotSettled(fixture, fixture.holder);
 }
 
-function oldAgentRefuses(all: Testing): string | undefined {
-  const made = stage(all, { featureLevels: [3, 3, 3, 3, 2] });
-  if (start(made.target, vm) !== '') return 'a handover began beside an older agent';
-  return whyNotSettled(made, made.holder);
+function oldAgentRefuses(sim: Simulator): string | undefined {
+  const fixture = setUp(sim, { featureLevels: [3, 3, 3, 3, 2] });
+  if (startContainer(fixture.target, vm) !== '') return 'a handover began beside an older agent';
+  return whyNotSettled(fixture, fixture.holder);
 }
 
 /** The heir keeps the promise, also without a hold-down, and while the target cannot claim it. */
-function heirKeepsEarmark(now: boolean): (all: Testing) => string | undefined {
-  return (all) => {
-    const made = midway(all);
-    const { cluster, holder, target } = made;
-    all.bury(holder, 'die');
+function heirKeepsEarmark(now: boolean): (sim: Simulator) => string | undefined {
+  return (sim) => {
+    const fixture = startHandover(sim);
+    const { cluster, holder, target } = fixture;
+    sim.bury(holder, 'die');
     wait(cluster, 20_000);
     forget(cluster, holder, now);
-    const isSealed = () => at(cluster, 0).replica?.registers.isGone(holder.member) === true;
-    made.onStep = () => {
+    const isSealed = () => nodeAt(cluster, 0).replica?.registers.isGone(holder.member) === true;
+    fixture.onStep = () => {
       if (isSealed() && target.isUp) cluster.after(0, () => target.crash('crash', false));
     };
     wait(cluster, 20_000);
-    made.onStep = undefined;
+    fixture.onStep = undefined;
     if (!isSealed())
       return (
         cluster.violation?.message ??
         'the situation does not come about: the holder is not forgotten'
       );
-    if (isTakenFrom(made)) return 'the heir gave the address to another container';
+    if (canStealAddress(fixture)) return 'the heir gave the address to another container';
     target.start();
-    return made.problem ?? whyNotSettled(made, target);
+    return fixture.problem ?? whyNotSettled(fixture, target);
   };
 }
 
-function targetInherits(all: Testing): string | undefined {
-  const made = midway(all);
-  const { cluster, holder, target } = made;
-  all.bury(holder, 'die');
+function targetInherits(sim: Simulator): string | undefined {
+  const fixture = startHandover(sim);
+  const { cluster, holder, target } = fixture;
+  sim.bury(holder, 'die');
   wait(cluster, 20_000);
-  all.tellForget(target, holder.member, false);
+  sim.tellForget(target, holder.member, false);
   cluster.tried.add('forget');
-  if (isTakenFrom(made)) return 'the target gave the address to another container';
-  return made.problem ?? whyNotSettled(made, target);
+  if (canStealAddress(fixture)) return 'the target gave the address to another container';
+  return fixture.problem ?? whyNotSettled(fixture, target);
 }
 
 /** A census knows no promises, so S19 does not hold. Without a hold-down the target gets the block; with one, it stays out of use. */
-function holderForceForgotten(now: boolean): (all: Testing) => string | undefined {
-  return (all) => {
-    const made = midway(all, { tolerated: ['L1', 'S19'] });
-    const { cluster, holder, target, other } = made;
-    const lost = [holder, other, at(cluster, 4)];
-    for (const node of lost) all.bury(node, 'dieBeyond');
+function holderForceForgotten(now: boolean): (sim: Simulator) => string | undefined {
+  return (sim) => {
+    const fixture = startHandover(sim, { tolerated: ['L1', 'S19'] });
+    const { cluster, holder, target, other } = fixture;
+    const lost = [holder, other, nodeAt(cluster, 4)];
+    for (const node of lost) sim.bury(node, 'dieBeyond');
     wait(cluster, 30_000);
     for (const fault of ['dieBeyond', 'forgetUnsafe'] as const) cluster.tried.add(fault);
-    all.tellGiveUp(
-      at(cluster, 0),
+    sim.tellGiveUp(
+      nodeAt(cluster, 0),
       lost.map(({ member }) => member),
       now,
     );
     wait(cluster, minute);
-    if (at(cluster, 0).replica?.registers.isGone(holder.member) !== true)
+    if (nodeAt(cluster, 0).replica?.registers.isGone(holder.member) !== true)
       return 'the situation does not come about: the holder is not forgotten';
-    if (isTakenFrom(made)) return 'the heir gave the address to another container';
-    return made.problem ?? (now ? whyNotSettled(made, target) : cluster.violation?.message);
+    if (canStealAddress(fixture)) return 'the heir gave the address to another container';
+    return fixture.problem ?? (now ? whyNotSettled(fixture, target) : cluster.violation?.message);
   };
 }
 
 /** The target is forgotten while its pod runs: before the first pod ends, or with the grant on its way. */
-function targetForgotten(isGranted: boolean): (all: Testing) => string | undefined {
-  return (all) => {
-    const made = midway(all, { tuning: { ...tuning, forgetRestMs: 3 * minute } });
-    const { cluster, holder, target } = made;
+function targetForgotten(isGranted: boolean): (sim: Simulator) => string | undefined {
+  return (sim) => {
+    const fixture = startHandover(sim, { tuning: { ...tuning, forgetRestMs: 3 * minute } });
+    const { cluster, holder, target } = fixture;
     isolate(target);
     if (isGranted) endPod(holder);
     wait(cluster, 20_000);
@@ -247,21 +256,22 @@ function targetForgotten(isGranted: boolean): (all: Testing) => string | undefin
     forget(cluster, target, false);
     wait(cluster, 20_000);
     endPod(holder);
-    if (isTakenFrom(made, 40_000)) return 'the address of a forgotten target had no hold-down';
-    all.bury(target, 'die');
-    if (!isTakenFrom(made, 4 * minute)) return 'the address never came back into use';
-    return made.problem ?? cluster.violation?.message;
+    if (canStealAddress(fixture, 40_000))
+      return 'the address of a forgotten target had no hold-down';
+    sim.bury(target, 'die');
+    if (!canStealAddress(fixture, 4 * minute)) return 'the address never came back into use';
+    return fixture.problem ?? cluster.violation?.message;
   };
 }
 
 /** A double grant uses up the counter under which the holder then grants the first of the VM's two addresses. */
-function holderGrantedTwice(all: Testing): string | undefined {
+function holderGrantedTwice(sim: Simulator): string | undefined {
   const pools = [
     { ...lan, prefix: '10.32.0.0/26' },
     { ...lan6, prefix: 'fd00::/122' },
   ];
-  const made = midway(all, { pools, tuning: { ...tuning, reserveBlocks: 2 } });
-  const { cluster, holder, target, other } = made;
+  const fixture = startHandover(sim, { pools, tuning: { ...tuning, reserveBlocks: 2 } });
+  const { cluster, holder, target, other } = fixture;
   const accepted = (): number => target.disk.register.estate.in[holder.member] ?? 0;
   const before = accepted();
   const nodes = [holder, target, other].map((node) => cluster.nodes.indexOf(node));
@@ -270,30 +280,31 @@ function holderGrantedTwice(all: Testing): string | undefined {
   wait(cluster, 2_000);
   if (accepted() === before) return 'the situation does not come about: no counter is used up';
   endPod(holder);
-  const problem = made.problem ?? whyNotSettled(made, target);
+  const problem = fixture.problem ?? whyNotSettled(fixture, target);
   if (problem !== undefined) return problem;
   return holder.disk.register.estate.outbox.length > 0 ? 'a grant stays in the outbox' : undefined;
 }
 
 /** The target dies. The VM goes on where it was, and migrates elsewhere. */
-function targetReplaced(all: Testing): string | undefined {
-  const made = midway(all);
-  const { cluster, holder, target, other } = made;
-  all.bury(target, 'die');
+function targetReplaced(sim: Simulator): string | undefined {
+  const fixture = startHandover(sim);
+  const { cluster, holder, target, other } = fixture;
+  sim.bury(target, 'die');
   wait(cluster, 20_000);
-  if (start(other, vm) !== '') return 'a promise ended although its target was only silent';
+  if (startContainer(other, vm) !== '')
+    return 'a promise ended although its target was only silent';
   forget(cluster, target, false);
   wait(cluster, 20_000);
-  if (start(other, vm) !== made.addresses)
+  if (startContainer(other, vm) !== fixture.addresses)
     return 'the VM cannot migrate after its target was forgotten';
   endPod(holder);
-  return made.problem ?? whyNotSettled(made, other);
+  return fixture.problem ?? whyNotSettled(fixture, other);
 }
 
 /** The target's run directory is deleted under the second pod, while its agent is down. */
-function targetWiped(all: Testing): string | undefined {
-  const made = midway(all);
-  const { cluster, holder, target, prefix } = made;
+function targetWiped(sim: Simulator): string | undefined {
+  const fixture = startHandover(sim);
+  const { cluster, holder, target, prefix } = fixture;
   // The target withdraws its own blocks by beginning to leave.
   target.isLeaving = true;
   target.take({ type: 'leave' });
@@ -309,33 +320,33 @@ function targetWiped(all: Testing): string | undefined {
   wait(cluster, 30_000);
   if (holdingOn(holder, prefix)?.promisedTo === undefined)
     return 'a wiped target released the promise';
-  return made.problem ?? cluster.violation?.message;
+  return fixture.problem ?? cluster.violation?.message;
 }
 
 /** Seed 4285000010: the target's agent stalls before it has counted the second pod, and withdraws the block by its old count. */
-function targetStalls(all: Testing): string | undefined {
-  const made = stage(all);
-  const { cluster, holder, target, prefix } = made;
-  made.onStep = () => {
+function targetStalls(sim: Simulator): string | undefined {
+  const fixture = setUp(sim);
+  const { cluster, holder, target, prefix } = fixture;
+  fixture.onStep = () => {
     if (phaseOn(target, prefix) !== 'borrowed') return;
-    made.onStep = undefined;
+    fixture.onStep = undefined;
     cluster.after(0, () => {
       target.pausedUntilMs = cluster.nowMs + 8_000;
       target.take({ type: 'tick' });
     });
   };
-  if (start(target, vm, 10_000) !== made.addresses)
+  if (startContainer(target, vm, 10_000) !== fixture.addresses)
     return 'the situation does not come about: no second pod';
   endPod(holder);
   wait(cluster, 5_000);
   return phaseOn(target, prefix) === 'open'
-    ? whyNotSettled(made, target)
+    ? whyNotSettled(fixture, target)
     : 'the block did not open';
 }
 
 /** Both pods end, and the target never accepts the grant. */
-function targetNeverAccepts(all: Testing): string | undefined {
-  const { cluster, holder, target, other, prefix, problem } = midway(all);
+function targetNeverAccepts(sim: Simulator): string | undefined {
+  const { cluster, holder, target, other, prefix, problem } = startHandover(sim);
   target.crash('crash', true);
   // The holder withdraws the block before it has looked at its names.
   const before = holder.run.seenNames?.() ?? [];
@@ -352,13 +363,13 @@ function targetNeverAccepts(all: Testing): string | undefined {
 }
 
 /** A release of an earlier migration arrives again. */
-function staleRelease(all: Testing): string | undefined {
-  const made = midway(all);
-  const { cluster, holder, target, prefix } = made;
+function staleRelease(sim: Simulator): string | undefined {
+  const fixture = startHandover(sim);
+  const { cluster, holder, target, prefix } = fixture;
   const { id = '' } = holdingOn(holder, prefix)?.promisedTo ?? {};
   endPod(target);
   wait(cluster, 20_000);
-  if (start(target, vm) !== made.addresses) return 'the VM cannot migrate again';
+  if (startContainer(target, vm) !== fixture.addresses) return 'the VM cannot migrate again';
   const message = {
     type: 'handover',
     pool: lan.name,
@@ -368,44 +379,44 @@ function staleRelease(all: Testing): string | undefined {
   } as const;
   holder.take({ type: 'message', from: target.member, message });
   wait(cluster, 5_000);
-  return made.problem ?? cluster.violation?.message;
+  return fixture.problem ?? cluster.violation?.message;
 }
 
 const lateVm = 'virt-launcher-late';
 
-/** A VM starts while the target is away. `meanwhile` runs just before the ADD of its second pod. */
+/** A VM starts while the target is away. `beforeAdd` runs just before the ADD of its second pod. */
 function unknownToTarget(
-  meanwhile: (made: Stage) => void,
+  beforeAdd: (fixture: Fixture) => void,
   outcome: 'migrates' | 'refused',
-): (all: Testing) => string | undefined {
-  return (all) => {
-    const made = stage(all, {
+): (sim: Simulator) => string | undefined {
+  return (sim) => {
+    const fixture = setUp(sim, {
       pools: [{ ...lan, prefix: '10.32.0.0/26' }],
       tuning: { ...tuning, forgetRestMs: 60 * minute },
     });
-    const { cluster, holder, target } = made;
+    const { cluster, holder, target } = fixture;
     // The target keeps a free address in an open block.
-    start(target);
+    startContainer(target);
     target.containers.del(0);
     target.crash('crash', true);
-    const guest = start(holder, lateVm, 35_000);
-    if (guest === '') return 'a VM cannot start while one member is off';
-    meanwhile(made);
-    const got = start(target, lateVm) || start(target, lateVm);
-    const isRight = got === (outcome === 'migrates' ? guest : '');
+    const vmAddresses = startContainer(holder, lateVm, 35_000);
+    if (vmAddresses === '') return 'a VM cannot start while one member is off';
+    beforeAdd(fixture);
+    const allocated = startContainer(target, lateVm) || startContainer(target, lateVm);
+    const isRight = allocated === (outcome === 'migrates' ? vmAddresses : '');
     return (
       cluster.violation?.message ??
-      (isRight ? undefined : `the second pod has [${got}], and its guest [${guest}]`)
+      (isRight ? undefined : `the second pod has [${allocated}], and its guest [${vmAddresses}]`)
     );
   };
 }
 
-function startAmongBusyPeers({ cluster, target }: Stage): void {
+function startAmongBusyPeers({ cluster, target }: Fixture): void {
   for (const node of cluster.nodes) if (node !== target) node.pausedUntilMs = cluster.nowMs + 1_000;
   target.start();
 }
 
-function startCutOff({ target }: Stage): void {
+function startCutOff({ target }: Fixture): void {
   target.start();
   wait(target.cluster, 15_000);
   isolate(target);
@@ -421,7 +432,7 @@ function loseNames(node: SimNode): void {
 }
 
 /** Only the other members can tell the target of the VM. */
-function startWithoutHolder({ cluster, holder, target }: Stage): void {
+function startWithoutHolder({ cluster, holder, target }: Fixture): void {
   holder.crash('crash', true);
   target.start();
   wait(cluster, 15_000);
@@ -429,7 +440,7 @@ function startWithoutHolder({ cluster, holder, target }: Stage): void {
 }
 
 /** No table has the name, and the holder is the last to answer. */
-function startWithoutName({ cluster, holder, target }: Stage): void {
+function startWithoutName({ cluster, holder, target }: Fixture): void {
   target.start();
   wait(cluster, 15_000);
   holder.pausedUntilMs = cluster.nowMs + 800;
@@ -446,7 +457,7 @@ const steps = {
     holder.state?.register.writing !== undefined,
   promised: ({ holder, prefix }) => holdingOn(holder, prefix)?.promisedTo !== undefined,
   borrowed: ({ target, prefix }) => phaseOn(target, prefix) === 'borrowed',
-  bothRun: ({ target }) => runs(target),
+  bothRun: ({ target }) => runsVm(target),
   withdrawing: ({ holder, prefix }) => phaseOn(holder, prefix) === 'withdrawing',
   withdrawn: ({ holder, prefix }) => phaseOn(holder, prefix) === 'withdrawn',
   granted: ({ holder }) =>
@@ -457,9 +468,9 @@ const steps = {
   cancelReturning: ({ target, prefix }) => phaseOn(target, prefix) === 'lost',
   cancelWriting: ({ holder }) =>
     holder.state?.register.writing?.some(({ change }) => change?.kind === 'cancelPromise') === true,
-} satisfies Record<string, (made: Stage) => boolean>;
+} satisfies Record<string, (fixture: Fixture) => boolean>;
 
-const strikes = {
+const faults = {
   crash: (node) => node.crash('crash', true),
   reboot(node) {
     node.crash('reboot', true);
@@ -469,42 +480,44 @@ const strikes = {
 } satisfies Record<string, (node: SimNode) => void>;
 
 /** A step, a fault, and the node that it strikes. */
-export type Interruption = readonly [keyof typeof steps, keyof typeof strikes, 'holder' | 'target'];
+export type Interruption = readonly [keyof typeof steps, keyof typeof faults, 'holder' | 'target'];
 
 /** Every combination. */
 export const interruptions: readonly Interruption[] = Object.keys(steps).flatMap((step) =>
-  Object.keys(strikes).flatMap((strike) =>
-    ['holder', 'target'].map((side) => [step, strike, side] as unknown as Interruption),
+  Object.keys(faults).flatMap((fault) =>
+    ['holder', 'target'].map((side) => [step, fault, side] as unknown as Interruption),
   ),
 );
 
 /** The fault lasts until every timeout has passed, while other containers want the address. Then the handover must end. */
-export function interrupted([step, strike, side]: Interruption): (
-  all: Testing,
+export function interrupted([step, fault, side]: Interruption): (
+  sim: Simulator,
 ) => string | undefined {
-  return (all) => {
-    const made = stage(all);
-    const { cluster, holder, target } = made;
-    made.onStep = () => {
-      if (!steps[step](made)) return;
-      made.onStep = undefined;
-      cluster.after(0, () => strikes[strike](made[side]));
+  return (sim) => {
+    const fixture = setUp(sim);
+    const { cluster, holder, target } = fixture;
+    fixture.onStep = () => {
+      if (!steps[step](fixture)) return;
+      fixture.onStep = undefined;
+      cluster.after(0, () => faults[fault](fixture[side]));
     };
-    if (start(target, vm) !== '') endPod(step.startsWith('cancel') ? target : holder);
+    if (startContainer(target, vm) !== '') endPod(step.startsWith('cancel') ? target : holder);
     wait(cluster, 15_000);
-    if (made.onStep !== undefined)
+    if (fixture.onStep !== undefined)
       return cluster.violation?.message ?? `the situation does not come about: no step ${step}`;
-    if (isTakenFrom(made) && (runs(holder) || runs(target)))
+    if (canStealAddress(fixture) && (runsVm(holder) || runsVm(target)))
       return 'another container got the address';
     cluster.links.mendAll();
-    made[side].start();
-    const owner = [holder, target].find(runs);
-    if (owner !== undefined) return whyNotSettled(made, owner);
-    return isTakenFrom(made) ? cluster.violation?.message : 'the address never came back into use';
+    fixture[side].start();
+    const owner = [holder, target].find(runsVm);
+    if (owner !== undefined) return whyNotSettled(fixture, owner);
+    return canStealAddress(fixture)
+      ? cluster.violation?.message
+      : 'the address never came back into use';
   };
 }
 
-export const handingOver = {
+export const handoverSituations = {
   vmMovesAround,
   vmStays,
   noThirdPod,

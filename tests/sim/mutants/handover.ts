@@ -1,56 +1,56 @@
 // Mutants of the handover of a VM's address.
 import type { Situation } from './situations.ts';
-import { type Mutant, mutant, shownIn } from './types.ts';
+import { type Mutant, mutant, withSituation } from './types.ts';
 
 const [holder, target] = ['cluster/handover/holder.ts', 'cluster/handover/target.ts'];
 const [earmarksFile, recovery] = ['estate/promises.ts', 'estate/recovery.ts'];
-const lookup = 'cluster/names/vmLookup.ts';
+const lookupFile = 'cluster/names/vmLookup.ts';
 
-const one = (situation: Situation, ...parts: Parameters<typeof mutant>): Mutant =>
-  shownIn(situation, mutant(...parts));
+const situationMutant = (situation: Situation, ...parts: Parameters<typeof mutant>): Mutant =>
+  withSituation(situation, mutant(...parts));
 
 export const handover: readonly Mutant[] = [
-  one(
+  situationMutant(
     'targetCutOff',
     'vmLookupInMinority',
     'a node that reaches no member gives a VM a new address',
-    lookup,
+    lookupFile,
     '2 * inContact.length >= peers.length',
     'true',
   ),
-  one(
+  situationMutant(
     'targetMissedName',
     'vmBindingsIgnored',
     'a node ignores what its peers know of the name of a VM',
-    lookup,
+    lookupFile,
     "onNames(turn, from, { type: 'names', bindings });",
     '',
   ),
-  one(
+  situationMutant(
     'guestNameDropped',
     'vmPodsNotReported',
     "a node does not report the VM's running pod",
-    lookup,
+    lookupFile,
     'launcher?.vm === vm',
     'false',
   ),
-  one(
+  situationMutant(
     'guestNameDropped',
     'vmHolderNotAwaited',
     'a lookup ends before every connected peer has answered',
-    lookup,
+    lookupFile,
     'silent.length === 0',
     'true',
   ),
-  one(
+  situationMutant(
     'targetStarting',
     'vmPeersNotAsked',
     'a starting agent lets a VM start before it has asked its peers',
-    lookup,
+    lookupFile,
     'answers: new Map()',
     'answers: new Map(), report: { addresses: [] }',
   ),
-  one(
+  situationMutant(
     'vmStays',
     'promiseNotWritten',
     'the second pod starts before the promise is in the register',
@@ -58,7 +58,7 @@ export const handover: readonly Mutant[] = [
     'if (isSameTarget(before, promisedTo)) return tell(',
     'if (before === undefined) return tell(',
   ),
-  one(
+  situationMutant(
     'namesakeRefused',
     'promiseToNamesake',
     'the holder does not check which VM has the address',
@@ -66,7 +66,7 @@ export const handover: readonly Mutant[] = [
     'if (input.isUsedByVm) return;',
     'return;',
   ),
-  one(
+  situationMutant(
     'noThirdPod',
     'promiseReplaced',
     'a second request replaces a promise',
@@ -74,7 +74,7 @@ export const handover: readonly Mutant[] = [
     'isSameTarget(other, target) || isGone(turn, other.member) ?',
     'true ?',
   ),
-  one(
+  situationMutant(
     'oldAgentRefuses',
     'promiseBesideOld',
     'a handover begins although a member cannot read a promise',
@@ -82,7 +82,7 @@ export const handover: readonly Mutant[] = [
     'livingMembers(turn).some(isOld)',
     'false',
   ),
-  one(
+  situationMutant(
     'staleRelease',
     'promiseEndsByOldRelease',
     'the release of an earlier request cancels a promise',
@@ -90,7 +90,7 @@ export const handover: readonly Mutant[] = [
     'const promisedTo = { member: from, id: message.id };',
     "const promisedTo = holdingAt(estateOf(turn.state), message)?.promisedTo ?? { member: from, id: '' };",
   ),
-  one(
+  situationMutant(
     'targetCrashesMidway',
     'promiseEndsBySilence',
     'a promise ends when its target is not connected',
@@ -98,7 +98,7 @@ export const handover: readonly Mutant[] = [
     'if (isGone(turn, promisedTo.member)) standing',
     'if (!state.peers.get(promisedTo.member)?.connected) standing',
   ),
-  one(
+  situationMutant(
     'holderRebootsMidway',
     'promisedBlockReleased',
     'a promised block goes back to the reserve',
@@ -106,7 +106,7 @@ export const handover: readonly Mutant[] = [
     "if (from === 'committed' && holding.promisedTo !== undefined)",
     "if (from === 'committed' && holding.promisedTo !== undefined) return ok({ ...estate, holdings: normalise([...without(estate.holdings, pool, prefix), { pool, prefix: block, version: holding.version, record: holding.record, use: to }]) });\n  if (false)",
   ),
-  one(
+  situationMutant(
     'targetCrashesAccepted',
     'handedOverAsReserve',
     'the target accepts the address as reserve',
@@ -114,7 +114,7 @@ export const handover: readonly Mutant[] = [
     "plain : holding), use: 'committed' }",
     "plain : holding), use: 'reserve' }",
   ),
-  one(
+  situationMutant(
     'heirAtOnce',
     'promiseNotInherited',
     'an heir does not get the promise',
@@ -122,7 +122,7 @@ export const handover: readonly Mutant[] = [
     '...promiseOf(holding)',
     '...{}',
   ),
-  one(
+  situationMutant(
     'targetForgottenFirst',
     'promiseEndsWithoutHoldDown',
     'an address of a forgotten target has no hold-down',
@@ -130,7 +130,7 @@ export const handover: readonly Mutant[] = [
     "use: rest ? 'resting' : plain.use",
     "use: rest ? 'reserve' : plain.use",
   ),
-  one(
+  situationMutant(
     'targetForgottenLater',
     'takenBackWithoutHoldDown',
     'a grant to a forgotten target comes back without a hold-down',
@@ -138,7 +138,7 @@ export const handover: readonly Mutant[] = [
     'if (promisedTo === undefined) return rest ? { rest } : {};',
     'if (promisedTo === undefined || promisedTo.member === to) return rest ? { rest } : {};',
   ),
-  one(
+  situationMutant(
     'targetWiped',
     'releasedUnchecked',
     'a target releases a promise without a look at its run directory',
@@ -146,7 +146,7 @@ export const handover: readonly Mutant[] = [
     'if (!isRequested) return giveBack(turn, message);',
     'if (!isRequested) return onReturned(turn, message);',
   ),
-  one(
+  situationMutant(
     'vmStays',
     'neverReleased',
     'a target keeps a borrowed block after its pod has ended',
@@ -154,7 +154,7 @@ export const handover: readonly Mutant[] = [
     'if (loan.isReturning) giveBack(turn, loan);',
     'if (false) giveBack(turn, loan);',
   ),
-  one(
+  situationMutant(
     'targetStalls',
     'borrowedTakenForStray',
     'a borrowed block that is in use counts as lost',
@@ -162,7 +162,7 @@ export const handover: readonly Mutant[] = [
     "if (input.type === 'published') onStillBorrowed(turn, input);",
     '',
   ),
-  one(
+  situationMutant(
     'targetRebootsMidway',
     'promiseNotRepeated',
     'the holder does not remind a target that has rebooted',

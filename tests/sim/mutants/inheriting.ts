@@ -1,10 +1,10 @@
 // Breakages of the hold-down that passes from one heir to the next.
-import { type Mutant, mutant, shownIn } from './types.ts';
+import { type Mutant, mutant, withSituation } from './types.ts';
 
-const reports = 'cluster/guarding/holdDowns.ts';
+const reportsFile = 'cluster/guarding/holdDowns.ts';
 
-export const inheriting: readonly Mutant[] = [
-  shownIn(
+export const inheritanceMutants: readonly Mutant[] = [
+  withSituation(
     'heirDies',
     mutant(
       'holdDownRestarts',
@@ -14,17 +14,17 @@ export const inheriting: readonly Mutant[] = [
       '',
     ),
   ),
-  shownIn(
+  withSituation(
     'heirDies',
     mutant(
       'holdDownCoversOpenBlocks',
       "an heir's own open blocks get the remainder of an older hold-down",
-      reports,
+      reportsFile,
       "use === 'resting' ? known.untilMs.get(keyOf(record)) : undefined",
       '[...known.untilMs.values()][0]',
     ),
   ),
-  shownIn(
+  withSituation(
     'heirAndGuardiansDie',
     mutant(
       'holdDownNotPassedOn',
@@ -34,7 +34,7 @@ export const inheriting: readonly Mutant[] = [
       '',
     ),
   ),
-  shownIn(
+  withSituation(
     'nextHeirRestarted',
     mutant(
       'holdDownUnknownIsOver',
@@ -44,12 +44,12 @@ export const inheriting: readonly Mutant[] = [
       'return 0;',
     ),
   ),
-  shownIn(
+  withSituation(
     'heirDiesLate',
     mutant(
       'holdDownExtensionLost',
       'a hold-down that may have been extended ends at the next heir',
-      reports,
+      reportsFile,
       'leftMs <= leastRestMs(state) + 1',
       'false',
     ),

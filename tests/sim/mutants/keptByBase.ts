@@ -4,21 +4,26 @@ import { entryId, type RecordBody, recordId, signRecord } from '@hedgerow/core/e
 import type { SimNode } from '@hedgerow/core/testing';
 import { publishInNewLog } from '../../../packages/core/src/testing/events/falseCheckpoints.ts';
 import {
-  absent,
-  age,
-  agreed,
-  checkpointing,
+  advanceGenerations,
+  checkpointCluster,
   cutOff,
   generationOf,
+  healAndCheck,
   publish,
+  setupFailed,
 } from './checkpointStage.ts';
 import { kill } from './replacing.ts';
-import { at, forget, minute, type Testing, wait } from './stage.ts';
+import { forget, minute, nodeAt, type Simulator, wait } from './stage.ts';
 
-type Before = Pick<RecordBody, 'pool' | 'version'> & { readonly record: string };
+type Predecessor = Pick<RecordBody, 'pool' | 'version'> & { readonly record: string };
 
 /** A record that the node signs beside its register, which does not know of it. */
-function signed(node: SimNode, before: readonly Before[], prefix: string, owner: SimNode) {
+function forgeRecord(
+  node: SimNode,
+  before: readonly Predecessor[],
+  prefix: string,
+  owner: SimNode,
+) {
   const body: RecordBody = {
     network: node.state?.network ?? '',
     pool: before[0]?.pool ?? '',
@@ -37,12 +42,12 @@ function halvesOf(prefix: string): readonly [string, string] {
 }
 
 /** The node's largest holding in reserve. Its node counts as a Byzantine member from now on. */
-function reserveOf({ disk, cluster, member }: SimNode) {
+function taintReserve({ disk, cluster, member }: SimNode) {
   const holdings = disk.register.estate.holdings.filter(({ use }) => use === 'reserve');
   const [holding] = holdings.toSorted(
     (a, b) => prefixOf(a.prefix).length - prefixOf(b.prefix).length,
   );
-  if (holding === undefined) throw new Error(`${absent}: there is no reserve`);
+  if (holding === undefined) throw new Error(`${setupFailed}: there is no reserve`);
   cluster.liars.add(member);
   const { from, to } = cluster.space.range(holding.pool, holding.prefix);
   for (let block = from; block < to; block += 1) cluster.tainted.add(block);
@@ -54,14 +59,14 @@ function ownerAt({ replica }: SimNode, prefix: string): string | undefined {
 }
 
 /** A record is published before a checkpoint, and its predecessor after it. */
-function pendingAcross(all: Testing): string | undefined {
-  const cluster = checkpointing(all, 4);
-  const [first, donor, next] = [at(cluster, 0), at(cluster, 1), at(cluster, 2)];
-  const holding = reserveOf(donor);
-  const late = signed(donor, [holding], holding.prefix, next);
-  const { entry } = signed(next, [late], holding.prefix, first);
+function pendingAcross(sim: Simulator): string | undefined {
+  const cluster = checkpointCluster(sim, 4);
+  const [first, donor, next] = [nodeAt(cluster, 0), nodeAt(cluster, 1), nodeAt(cluster, 2)];
+  const holding = taintReserve(donor);
+  const late = forgeRecord(donor, [holding], holding.prefix, next);
+  const { entry } = forgeRecord(next, [late], holding.prefix, first);
   publish(first, entry);
-  if (!age(first, 2)) return 'no checkpoint is made beside a pending record';
+  if (!advanceGenerations(first, 2)) return 'no checkpoint is made beside a pending record';
   if (!first.replica?.checkpoint?.base.entries.has(entryId(entry)))
     return 'a base drops a pending record';
   publish(first, late.entry);
@@ -69,33 +74,38 @@ function pendingAcross(all: Testing): string | undefined {
 }
 
 /** A record whose addresses have passed on is published again after a checkpoint. */
-function replayedAcross(all: Testing): string | undefined {
-  const cluster = checkpointing(all, 4);
-  const [first, donor, next] = [at(cluster, 0), at(cluster, 1), at(cluster, 2)];
-  const holding = reserveOf(donor);
-  const one = signed(donor, [holding], holding.prefix, next);
-  const two = signed(next, [one], holding.prefix, first);
-  publish(first, one.entry, two.entry, signed(first, [two], holding.prefix, next).entry);
-  if (!age(first, 1)) return absent;
+function replayedAcross(sim: Simulator): string | undefined {
+  const cluster = checkpointCluster(sim, 4);
+  const [first, donor, next] = [nodeAt(cluster, 0), nodeAt(cluster, 1), nodeAt(cluster, 2)];
+  const holding = taintReserve(donor);
+  const one = forgeRecord(donor, [holding], holding.prefix, next);
+  const two = forgeRecord(next, [one], holding.prefix, first);
+  publish(first, one.entry, two.entry, forgeRecord(first, [two], holding.prefix, next).entry);
+  if (!advanceGenerations(first, 1)) return setupFailed;
   publish(first, two.entry);
-  if (!age(first, 1)) return absent;
+  if (!advanceGenerations(first, 1)) return setupFailed;
   return first.replica?.has(entryId(two.entry)) ? 'a base keeps an old record' : undefined;
 }
 
 /**
  * A Byzantine member coalesces a quarter that it owns at a high version with one that it granted before the checkpoint.
  */
-function coalescedAcross(all: Testing): string | undefined {
-  const cluster = checkpointing(all, 4);
-  const [first, byzantine, other] = [at(cluster, 0), at(cluster, 1), at(cluster, 2)];
-  const holding = reserveOf(byzantine);
+function coalescedAcross(sim: Simulator): string | undefined {
+  const cluster = checkpointCluster(sim, 4);
+  const [first, byzantine, other] = [nodeAt(cluster, 0), nodeAt(cluster, 1), nodeAt(cluster, 2)];
+  const holding = taintReserve(byzantine);
   const [half] = halvesOf(holding.prefix);
   const [low, high] = halvesOf(half);
-  const lent = signed(byzantine, [holding], high, other);
-  const back = signed(other, [lent], high, byzantine);
-  publish(first, signed(byzantine, [holding], low, other).entry, lent.entry, back.entry);
-  if (!age(first, 1) || ownerAt(first, low) !== other.member) return absent;
-  publish(first, signed(byzantine, [holding, back], half, byzantine).entry);
+  const granted = forgeRecord(byzantine, [holding], high, other);
+  const returned = forgeRecord(other, [granted], high, byzantine);
+  publish(
+    first,
+    forgeRecord(byzantine, [holding], low, other).entry,
+    granted.entry,
+    returned.entry,
+  );
+  if (!advanceGenerations(first, 1) || ownerAt(first, low) !== other.member) return setupFailed;
+  publish(first, forgeRecord(byzantine, [holding, returned], half, byzantine).entry);
   return ownerAt(first, low) === other.member ? undefined : 'a member takes back what it granted';
 }
 
@@ -103,13 +113,13 @@ function coalescedAcross(all: Testing): string | undefined {
  * A Byzantine member grants a block to a node that exchanges no entries, and to another. The others make a checkpoint
  * of the second grant.
  */
-function grantedTwiceAcross(all: Testing): string | undefined {
-  const cluster = checkpointing(all, 5);
-  const [first, byzantine, loser] = [at(cluster, 0), at(cluster, 1), at(cluster, 2)];
-  const holding = reserveOf(byzantine);
+function grantedTwiceAcross(sim: Simulator): string | undefined {
+  const cluster = checkpointCluster(sim, 5);
+  const [first, byzantine, loser] = [nodeAt(cluster, 0), nodeAt(cluster, 1), nodeAt(cluster, 2)];
+  const holding = taintReserve(byzantine);
   const prefix = holding.prefix.replace(/\d+$/, '26');
-  const mutes = cluster.nodes.map((node) => mute(node, loser));
-  const { entry: record } = signed(byzantine, [holding], prefix, loser);
+  const unmutes = cluster.nodes.map((node) => mute(node, loser));
+  const { entry: record } = forgeRecord(byzantine, [holding], prefix, loser);
   const counter = (loser.disk.register.estate.in[byzantine.member] ?? 0) + 1;
   loser.take({
     type: 'message',
@@ -123,11 +133,11 @@ function grantedTwiceAcross(all: Testing): string | undefined {
     [...(loser.state?.blocks.values() ?? [])].some(
       (block) => block.prefix === prefix && block.phase === 'open',
     );
-  if (!isOpen()) return `${absent}: the block is not open`;
+  if (!isOpen()) return `${setupFailed}: the block is not open`;
   cutOff(cluster, loser);
-  for (const unmute of mutes) unmute();
-  publish(first, signed(byzantine, [holding], prefix, first).entry);
-  if (!age(first, 1) || !isOpen()) return absent;
+  for (const unmute of unmutes) unmute();
+  publish(first, forgeRecord(byzantine, [holding], prefix, first).entry);
+  if (!advanceGenerations(first, 1) || !isOpen()) return setupFailed;
   cluster.links.mendAll();
   wait(cluster, minute);
   if (isOpen()) return 'a block stays open that the checkpoint gives to another member';
@@ -136,68 +146,70 @@ function grantedTwiceAcross(all: Testing): string | undefined {
 
 /** The node gets no entries from the sender until the returned function is called. */
 function mute(node: SimNode, sender: SimNode): () => void {
-  const take = node.take.bind(node);
+  const deliver = node.take.bind(node);
   node.take = (input) => {
     const isFromSender = 'from' in input && input.from === sender.member;
     const type = input.type === 'message' ? input.message.type : input.type;
-    if (!isFromSender || !['gossip', 'ack', 'syncUpdate'].includes(type)) take(input);
+    if (!isFromSender || !['gossip', 'ack', 'syncUpdate'].includes(type)) deliver(input);
   };
   return () => {
-    node.take = take;
+    node.take = deliver;
   };
 }
 
 /** One log position has an entry on a node that is cut off, and another one on the others, who make a checkpoint. */
-function positionUsedTwice(all: Testing): string | undefined {
-  const cluster = checkpointing(all, 5);
-  const [first, restored, apart] = [at(cluster, 0), at(cluster, 1), at(cluster, 2)];
-  cutOff(cluster, apart);
-  const others = cluster.nodes.filter((node) => node !== apart);
-  const [, lost] = [others, [apart]].map((side) => {
+function positionUsedTwice(sim: Simulator): string | undefined {
+  const cluster = checkpointCluster(sim, 5);
+  const [first, restored, isolated] = [nodeAt(cluster, 0), nodeAt(cluster, 1), nodeAt(cluster, 2)];
+  cutOff(cluster, isolated);
+  const others = cluster.nodes.filter((node) => node !== isolated);
+  const [, lost] = [others, [isolated]].map((side) => {
     const entry = cluster.replicas.change('default', { exclude: [] });
     const update = publishInNewLog(restored, 'x', [entry]);
     for (const node of side) node.take({ type: 'gossip', from: restored.member, update });
     return entry;
   });
-  if (lost === undefined || !age(first, 1)) return absent;
-  return agreed(cluster) ?? (first.replica?.has(entryId(lost)) ? undefined : 'an entry is lost');
+  if (lost === undefined || !advanceGenerations(first, 1)) return setupFailed;
+  return (
+    healAndCheck(cluster) ?? (first.replica?.has(entryId(lost)) ? undefined : 'an entry is lost')
+  );
 }
 
 /** Two nodes that are cut off together publish entries, which lie after the cut of the others' checkpoint. */
-function writtenAfterCut(all: Testing): string | undefined {
-  const cluster = checkpointing(all, 7);
-  const [first, apart, companion] = [at(cluster, 0), at(cluster, 2), at(cluster, 6)];
-  cutOff(cluster, apart, companion);
-  for (const node of [apart, companion])
+function writtenAfterCut(sim: Simulator): string | undefined {
+  const cluster = checkpointCluster(sim, 7);
+  const [first, isolated, companion] = [nodeAt(cluster, 0), nodeAt(cluster, 2), nodeAt(cluster, 6)];
+  cutOff(cluster, isolated, companion);
+  for (const node of [isolated, companion])
     publish(node, cluster.replicas.change('default', { exclude: [] }));
-  if (!age(first, 1)) return 'no checkpoint is made';
+  if (!advanceGenerations(first, 1)) return 'no checkpoint is made';
   // A node publishes dropped entries again in its own log, so only the companion's log shows a loss.
-  const isLacking = () => apart.replica && companion.replica?.diff(apart.replica.vector());
-  if (isLacking()) return absent;
+  const isLacking = () => isolated.replica && companion.replica?.diff(isolated.replica.vector());
+  if (isLacking()) return setupFailed;
   cluster.links.mendAll();
   cutOff(cluster, companion);
   wait(cluster, minute);
-  if (generationOf(apart) < generationOf(first)) return absent;
-  return isLacking() ? 'a checkpoint shortens a log' : agreed(cluster);
+  if (generationOf(isolated) < generationOf(first)) return setupFailed;
+  return isLacking() ? 'a checkpoint shortens a log' : healAndCheck(cluster);
 }
 
 /** One member is revoked, and another forgotten. Many generations later their admissions are published again. */
-function admittedAgain(all: Testing): string | undefined {
-  const cluster = checkpointing(all, 7);
-  const [first, revoked, forgotten] = [at(cluster, 0), at(cluster, 1), at(cluster, 2)];
+function admittedAgain(sim: Simulator): string | undefined {
+  const cluster = checkpointCluster(sim, 7);
+  const [first, revoked, forgotten] = [nodeAt(cluster, 0), nodeAt(cluster, 1), nodeAt(cluster, 2)];
   const ended = [revoked, forgotten];
   const proofs = ended.flatMap(({ member }) => first.replica?.admissions.proofOf(member) ?? []);
-  kill(all, forgotten);
+  kill(sim, forgotten);
   wait(cluster, minute);
   forget(cluster, forgotten, true);
   wait(cluster, minute);
-  kill(all, revoked);
+  kill(sim, revoked);
   publish(first, ...cluster.replicas.revoke(revoked.member));
-  if (!age(first, 7)) return cluster.violation?.message ?? 'checkpoints stop';
+  if (!advanceGenerations(first, 7)) return cluster.violation?.message ?? 'checkpoints stop';
   if (first.replica?.members.has(forgotten.member)) return 'an ended member stays listed';
   publish(first, ...proofs);
-  const back = ended.find(({ member }) => first.replica?.admissions.isAdmitted(member));
-  return back ? `${back.name} is a member again` : cluster.violation?.message;
+  const readmitted = ended.find(({ member }) => first.replica?.admissions.isAdmitted(member));
+  return readmitted ? `${readmitted.name} is a member again` : cluster.violation?.message;
 }
 
 /** By name. */

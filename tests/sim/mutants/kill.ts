@@ -3,10 +3,10 @@ import type { Faults, Outcome, Shrunk } from '@hedgerow/core/testing';
 import { loadTesting } from './load.ts';
 import { situations } from './situations.ts';
 import type { Mutant } from './types.ts';
-import { failureUnder } from './unitTest.ts';
+import { testMutant } from './unitTest.ts';
 
 /** What became of a mutant. */
-export interface Kill {
+export interface KillResult {
   readonly mutant: Mutant;
   /** The seed that found it; undefined if none did. */
   readonly seed: number | undefined;
@@ -38,7 +38,7 @@ export interface KillOptions {
 const hourMs = 3_600_000;
 
 /** Smaller clusters and shorter runs: one of them that fails alike is a better start for shortening. */
-const smaller: readonly (readonly [nodes: number, lastsMs: number])[] = [
+const smallerRuns: readonly (readonly [nodes: number, lastsMs: number])[] = [
   [2, 120_000],
   [3, 120_000],
   [3, 600_000],
@@ -46,13 +46,13 @@ const smaller: readonly (readonly [nodes: number, lastsMs: number])[] = [
 ];
 
 /** Seeds of each size that are tried, of the same kind as the one that found it. */
-const seedsEach = 12;
+const seedsPerSize = 12;
 
 const defaultShrinkSteps = 20_000_000;
 
 /** One seed in so many takes owners for silent within seconds: proposers of one register meet all the time. */
-const hastyEvery = 3;
-const hasty = {
+const fastSeedInterval = 3;
+const fastTuning = {
   heartbeatMs: 2_000,
   reclaimMs: 15_000,
   forgetRestMs: 30_000,
@@ -60,7 +60,12 @@ const hasty = {
   syncMs: 10_000,
 };
 
-const nothing = { seed: undefined, invariant: undefined, message: undefined, events: undefined };
+const emptyResult = {
+  seed: undefined,
+  invariant: undefined,
+  message: undefined,
+  events: undefined,
+};
 
 type Testing = Awaited<ReturnType<typeof loadTesting>>;
 
@@ -68,13 +73,13 @@ type Testing = Awaited<ReturnType<typeof loadTesting>>;
 type Run = (testing: Testing, seed: number, nodes: number, lastsMs: number) => Outcome;
 
 /** Options of a seed: the same for the run and for those that shorten it. */
-function optionsOf({ allCheckers }: Testing, seed: number, only: string | undefined) {
-  const isHasty = only === undefined && seed % hastyEvery === 1;
+function optionsOf({ allCheckers }: Testing, seed: number, onlyInvariant: string | undefined) {
+  const usesFastTuning = onlyInvariant === undefined && seed % fastSeedInterval === 1;
   // The checks of idle traffic and timeouts assume the default timers.
-  const counts = (invariant: string): boolean =>
-    isHasty ? invariant.startsWith('S') : (only ?? invariant) === invariant;
-  const checkers = () => allCheckers().filter(({ invariant }) => counts(invariant));
-  return isHasty ? { checkers, tuning: hasty } : { checkers };
+  const isChecked = (invariant: string): boolean =>
+    usesFastTuning ? invariant.startsWith('S') : (onlyInvariant ?? invariant) === invariant;
+  const checkers = () => allCheckers().filter(({ invariant }) => isChecked(invariant));
+  return usesFastTuning ? { checkers, tuning: fastTuning } : { checkers };
 }
 
 function runnerOf({ faults: fixedFaults, invariant }: KillOptions): Run {
@@ -92,51 +97,55 @@ let loadedOriginal: Promise<Testing> | undefined;
 const passed = new Map<string, boolean>();
 
 /** Hunts one mutant. It is dead when there is a message. What the original breaks as well does not count. */
-export async function kill(mutant: Mutant, options: KillOptions): Promise<Kill> {
+export async function kill(mutant: Mutant, options: KillOptions): Promise<KillResult> {
   if (mutant.test !== undefined)
-    return { mutant, seeds: 0, ...nothing, message: await failureUnder(mutant, mutant.test) };
+    return { mutant, seeds: 0, ...emptyResult, message: await testMutant(mutant, mutant.test) };
   const testing = await loadTesting(mutant);
   const { situation } = mutant;
   if (situation !== undefined) {
     const message = situations[situation](testing);
     if (message?.includes('does not come about')) throw new Error(`${mutant.name}: ${message}`);
-    return { mutant, seeds: 0, situation, ...nothing, message };
+    return { mutant, seeds: 0, situation, ...emptyResult, message };
   }
   const run = runnerOf(options);
   loadedOriginal ??= loadTesting(undefined);
   const original = await loadedOriginal;
-  const isFair = (seed: number, nodes: number, lastsMs: number): boolean => {
+  const originalPasses = (seed: number, nodes: number, lastsMs: number): boolean => {
     const key = JSON.stringify([seed, nodes, lastsMs, options.invariant, options.faults]);
     const isPassed = passed.get(key) ?? run(original, seed, nodes, lastsMs).violation === undefined;
     passed.set(key, isPassed);
     return isPassed;
   };
-  const shortened = (seed: number, found: Outcome): Shrunk | undefined => {
+  const shrinkFailure = (seed: number, found: Outcome): Shrunk | undefined => {
     const limits = {
       maxRuns: options.shrinkRuns,
       maxSteps: options.shrinkSteps ?? defaultShrinkSteps,
       // Events are counted here, and what their numbers are does not matter.
       numbers: false,
     };
-    const shrinkAs = (from: number, { listed }: Outcome): Shrunk | undefined =>
+    const shrinkWithSeed = (from: number, { listed }: Outcome): Shrunk | undefined =>
       testing.shrink(listed, optionsOf(testing, from, options.invariant), limits);
-    for (const [nodes, forMs] of smaller) {
-      for (let each = seed; each < seed + seedsEach * hastyEvery; each += hastyEvery) {
+    for (const [nodes, forMs] of smallerRuns) {
+      for (
+        let each = seed;
+        each < seed + seedsPerSize * fastSeedInterval;
+        each += fastSeedInterval
+      ) {
         const outcome = run(testing, each, nodes, forMs);
         if (outcome.violation?.invariant !== found.violation?.invariant) continue;
-        if (isFair(each, nodes, forMs)) return shrinkAs(each, outcome);
+        if (originalPasses(each, nodes, forMs)) return shrinkWithSeed(each, outcome);
       }
     }
-    return shrinkAs(seed, found);
+    return shrinkWithSeed(seed, found);
   };
   for (let at = 0; at < options.maxSeeds; at += 1) {
     const seed = options.firstSeed + at;
     const lastsMs = options.lastsMs ?? hourMs;
     const outcome = run(testing, seed, options.nodes, lastsMs);
-    if (outcome.violation === undefined || !isFair(seed, options.nodes, lastsMs)) continue;
+    if (outcome.violation === undefined || !originalPasses(seed, options.nodes, lastsMs)) continue;
     const { invariant, message } = outcome.violation;
-    const short = options.shrinkRuns > 0 ? shortened(seed, outcome) : undefined;
-    return { mutant, seed, seeds: at + 1, invariant, message, events: short?.events };
+    const shrunk = options.shrinkRuns > 0 ? shrinkFailure(seed, outcome) : undefined;
+    return { mutant, seed, seeds: at + 1, invariant, message, events: shrunk?.events };
   }
-  return { mutant, seeds: options.maxSeeds, ...nothing };
+  return { mutant, seeds: options.maxSeeds, ...emptyResult };
 }

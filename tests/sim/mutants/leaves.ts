@@ -1,8 +1,8 @@
 // Situations in which a leave once waited without end, and without saying what would end it.
 import type { Cluster, SimNode } from '@hedgerow/core/testing';
-import { afterAdvice, kill } from './deadEnds.ts';
-import { estateOf, notStaged } from './grantStage.ts';
-import { at, clusterOf, forget, minute, type Testing, wait } from './stage.ts';
+import { checkAfterAdvice, kill } from './deadEnds.ts';
+import { estateOf, setupFailed } from './grantStage.ts';
+import { forget, minute, nodeAt, type Simulator, startCluster, wait } from './stage.ts';
 
 /** Tells a node to leave. Its machine is switched off once it has left. */
 export function leave(node: SimNode): void {
@@ -12,9 +12,9 @@ export function leave(node: SimNode): void {
 }
 
 /** Both other members have lost their run directories. They must accept the space, and replace the leaver as a guardian. */
-function leavesBesideWiped(all: Testing): string | undefined {
-  const cluster = clusterOf(all, 1, 3);
-  const [wiped, leaver] = [cluster.nodes.slice(0, 2), at(cluster, 2)];
+function leavesBesideWiped(sim: Simulator): string | undefined {
+  const cluster = startCluster(sim, 1, 3);
+  const [wiped, leaver] = [cluster.nodes.slice(0, 2), nodeAt(cluster, 2)];
   for (const { containers } of wiped) containers.add();
   wait(cluster, minute);
   cluster.tried.add('wipeRun');
@@ -24,7 +24,7 @@ function leavesBesideWiped(all: Testing): string | undefined {
     node.pollSoon(1);
   }
   wait(cluster, minute);
-  if (!wiped.every(({ state }) => state?.quarantined)) return `${notStaged}: no wipe is noticed`;
+  if (!wiped.every(({ state }) => state?.quarantined)) return `${setupFailed}: no wipe is noticed`;
   leave(leaver);
   wait(cluster, 2 * minute);
   if (leaver.isUp) return 'a healthy node does not leave beside wiped ones';
@@ -39,35 +39,36 @@ function leavesBesideWiped(all: Testing): string | undefined {
  * register's outbox. Returns a survivor and the forgotten member.
  */
 export function heirDies(
-  all: Testing,
+  sim: Simulator,
   isDue: (heir: SimNode, forgotten: SimNode) => boolean,
 ): { cluster: Cluster; leaver: SimNode; forgotten: SimNode } {
-  const cluster = clusterOf(all, 1, 4);
-  const [heir, forgotten] = [at(cluster, 0), at(cluster, 3)];
-  const [stayer, leaver] = [at(cluster, 1), at(cluster, 2)];
-  kill(all, [forgotten]);
+  const cluster = startCluster(sim, 1, 4);
+  const [heir, forgotten] = [nodeAt(cluster, 0), nodeAt(cluster, 3)];
+  const [stayer, leaver] = [nodeAt(cluster, 1), nodeAt(cluster, 2)];
+  kill(sim, [forgotten]);
   wait(cluster, minute);
   forget(cluster, forgotten, false);
   for (let ms = 0; ms < minute && !isDue(heir, forgotten); ms += 1) wait(cluster, 1);
-  kill(all, [heir]);
+  kill(sim, [heir]);
   wait(cluster, minute);
   cluster.tried.add('forgetUnsafe');
-  all.tellGiveUp(stayer, [heir.member]);
+  sim.tellGiveUp(stayer, [heir.member]);
   wait(cluster, 3 * minute);
-  if (estateOf(forgotten).outbox.length === 0) throw new Error(`${notStaged}: the outbox is empty`);
+  if (estateOf(forgotten).outbox.length === 0)
+    throw new Error(`${setupFailed}: the outbox is empty`);
   return { cluster, leaver, forgotten };
 }
 
 /** The forgotten member owns nothing, so no node advises anything. Its register keeps an outbox, and has no quorum. */
-function leavesBesideDeliveredOutbox(all: Testing): string | undefined {
-  const { cluster, leaver } = heirDies(all, (heir, { member }) =>
+function leavesBesideDeliveredOutbox(sim: Simulator): string | undefined {
+  const { cluster, leaver } = heirDies(sim, (heir, { member }) =>
     heir.cluster.nodes.every(
       ({ replica }) => [...(replica?.view.ownedBy(member) ?? [])].length === 0,
     ),
   );
   leave(leaver);
-  return afterAdvice(all, cluster);
+  return checkAfterAdvice(sim, cluster);
 }
 
 /** By name. */
-export const leaves = { leavesBesideWiped, leavesBesideDeliveredOutbox };
+export const leaveSituations = { leavesBesideWiped, leavesBesideDeliveredOutbox };

@@ -1,10 +1,10 @@
 // Mutants that an exemption wider than its documented limit would hide.
-import { type Mutant, mutant, shownIn } from './types.ts';
+import { type Mutant, mutant, withSituation } from './types.ts';
 
-const take = 'cluster/checkpoints/take.ts';
+const takeFile = 'cluster/checkpoints/take.ts';
 
 export const limits: readonly Mutant[] = [
-  shownIn(
+  withSituation(
     'probeAnswered',
     mutant(
       'answerIgnored',
@@ -14,7 +14,7 @@ export const limits: readonly Mutant[] = [
       'subtract(prefixOf(prefix), [])',
     ),
   ),
-  shownIn(
+  withSituation(
     'holdDownRunsOut',
     mutant(
       'holdDownShort',
@@ -24,22 +24,22 @@ export const limits: readonly Mutant[] = [
       'Math.min(0.9 * state.tuning.forgetRestMs,',
     ),
   ),
-  shownIn(
+  withSituation(
     'changedDuringVote',
     mutant(
       'storeBeforeRescue',
       'a checkpoint is stored before the late entries of a retiring member are saved',
-      take,
+      takeFile,
       ' || rescueStranded(turn)) return;\n  const carried = carriedTo(turn.env.replica, successor);',
       ') return;\n  const carried = undefined;',
     ),
   ),
-  shownIn(
+  withSituation(
     'changedDuringStore',
     mutant(
       'cutBeforeRescue',
       'a cut drops what a retiring member published while the checkpoint was stored',
-      take,
+      takeFile,
       'if (rescueStranded(turn)) return;',
       '',
     ),
@@ -57,7 +57,7 @@ export const limits: readonly Mutant[] = [
       },
     ],
   },
-  shownIn(
+  withSituation(
     'copyStaysOff',
     mutant(
       'releaseUsedBlock',
@@ -71,7 +71,7 @@ export const limits: readonly Mutant[] = [
     }`,
     ),
   ),
-  shownIn(
+  withSituation(
     'reserveBesideKept',
     mutant(
       'keptHidesReserve',

@@ -10,7 +10,7 @@ import type { Mutant } from './types.ts';
 const core = join(dirname(fileURLToPath(import.meta.url)), '../../../packages/core/src');
 
 /** The text of a source file with the mutant's patches. Throws when a text is not there exactly once. */
-export function mutated(mutant: Mutant, file: string): string {
+export function mutatedSource(mutant: Mutant, file: string): string {
   let text = readFileSync(join(core, file), 'utf8');
   for (const { search, replace, file: patched } of mutant.patches) {
     if (patched !== file) continue;
@@ -53,7 +53,7 @@ export async function bundle(entry: string, mutant: Mutant | undefined): Promise
             ({ path }) => {
               const file = relative(core, path);
               if (mutant === undefined || !files.has(file)) return undefined;
-              return { contents: mutated(mutant, file), loader: 'ts' };
+              return { contents: mutatedSource(mutant, file), loader: 'ts' };
             },
           );
         },
@@ -76,6 +76,6 @@ export async function loadTesting(mutant: Mutant | undefined): Promise<typeof te
 }
 
 /** Ends the compiler's process. It starts again when it is needed. */
-export async function endLoading(): Promise<void> {
+export async function stopBundler(): Promise<void> {
   await stop();
 }

@@ -1,19 +1,19 @@
 // Situations in which one particular input is lost or false, while connections stay up. Each returns what is wrong, or nothing.
 import type { Input } from '@hedgerow/core/cluster';
 import type { Cluster, SimNode } from '@hedgerow/core/testing';
-import { guardiansOf, kill, movesOf } from './replacing.ts';
-import { at, clusterOf, minute, separate, type Testing, wait } from './stage.ts';
+import { countReconfigurations, guardiansOf, kill } from './replacing.ts';
+import { cutLink, minute, nodeAt, type Simulator, startCluster, wait } from './stage.ts';
 
-const absent = 'the situation does not come about';
+const setupFailed = 'the situation does not come about';
 
 /** The node loses these inputs until the returned function is called. */
-function lose(node: SimNode, isLost: (type: string, input: Input) => boolean): () => void {
-  const take = node.take.bind(node);
+function dropInputs(node: SimNode, isLost: (type: string, input: Input) => boolean): () => void {
+  const deliver = node.take.bind(node);
   node.take = (input) => {
-    if (!isLost(input.type === 'message' ? input.message.type : input.type, input)) take(input);
+    if (!isLost(input.type === 'message' ? input.message.type : input.type, input)) deliver(input);
   };
   return () => {
-    node.take = take;
+    node.take = deliver;
   };
 }
 
@@ -26,79 +26,82 @@ function request(cluster: Cluster, donor: SimNode, recipient: SimNode, ahead: nu
 }
 
 /** A requester says that it has accepted a grant that the donor never made. The donor has no guardians to ask. */
-function counterAhead(all: Testing): string | undefined {
-  const cluster = clusterOf(all, 1, 2);
-  const donor = at(cluster, 0);
+function counterAhead(sim: Simulator): string | undefined {
+  const cluster = startCluster(sim, 1, 2);
+  const donor = nodeAt(cluster, 0);
   cluster.tried.add('lie');
-  const grantCounter = donor.disk.register.estate.out[at(cluster, 1).member];
-  request(cluster, donor, at(cluster, 1), 1);
-  const isGranted = donor.disk.register.estate.out[at(cluster, 1).member] !== grantCounter;
+  const grantCounter = donor.disk.register.estate.out[nodeAt(cluster, 1).member];
+  request(cluster, donor, nodeAt(cluster, 1), 1);
+  const isGranted = donor.disk.register.estate.out[nodeAt(cluster, 1).member] !== grantCounter;
   if (isGranted) return 'a donor grants space although one of the two disks was rolled back';
   return donor.alarms.some(({ code }) => code === 'rolled-back') ? undefined : 'there is no alarm';
 }
 
 /** A grant is lost, and its recipient does not ask again. */
-function grantLost(all: Testing): string | undefined {
-  const cluster = clusterOf(all, 1, 3);
-  const [donor, recipient] = [at(cluster, 0), at(cluster, 1)];
-  const end = lose(recipient, (type) => type === 'grant');
+function grantLost(sim: Simulator): string | undefined {
+  const cluster = startCluster(sim, 1, 3);
+  const [donor, recipient] = [nodeAt(cluster, 0), nodeAt(cluster, 1)];
+  const stopDropping = dropInputs(recipient, (type) => type === 'grant');
   request(cluster, donor, recipient, 0);
-  end();
-  if (donor.disk.register.estate.outbox.length === 0) return absent;
+  stopDropping();
+  if (donor.disk.register.estate.outbox.length === 0) return setupFailed;
   wait(cluster, minute);
   return donor.disk.register.estate.outbox.length > 0 ? 'a lost grant stays lost' : undefined;
 }
 
 /** The donor gets no acknowledgement, so only the recipient can publish the grant. */
-function ackLost(all: Testing): string | undefined {
-  const cluster = clusterOf(all, 1, 3);
-  const [donor, recipient] = [at(cluster, 0), at(cluster, 1)];
+function ackLost(sim: Simulator): string | undefined {
+  const cluster = startCluster(sim, 1, 3);
+  const [donor, recipient] = [nodeAt(cluster, 0), nodeAt(cluster, 1)];
   const before = recipient.disk.register.estate.in[donor.member];
-  lose(donor, (type) => type === 'ack');
-  lose(
+  dropInputs(donor, (type) => type === 'ack');
+  dropInputs(
     recipient,
     (type) => type === 'grant' && recipient.disk.register.estate.in[donor.member] !== before,
   );
   request(cluster, donor, recipient, 0);
   const [granted] = donor.disk.register.estate.outbox;
-  if (granted === undefined) return absent;
-  const owner = at(cluster, 2).replica?.view.lookup('default', granted.record.body.prefix)?.owner;
+  if (granted === undefined) return setupFailed;
+  const owner = nodeAt(cluster, 2).replica?.view.lookup(
+    'default',
+    granted.record.body.prefix,
+  )?.owner;
   return owner === recipient.member ? undefined : 'an accepted grant is not published';
 }
 
 /** A block that a node opens never appears in its run directory. */
-function neverOpens(all: Testing): string | undefined {
-  const cluster = clusterOf(all, 1, 3);
-  const node = at(cluster, 0);
-  const end = lose(node, (type) => type === 'published');
+function neverOpens(sim: Simulator): string | undefined {
+  const cluster = startCluster(sim, 1, 3);
+  const node = nodeAt(cluster, 0);
+  const stopDropping = dropInputs(node, (type) => type === 'published');
   node.take({ type: 'wanted', pool: 'default' });
   wait(cluster, 1_000);
   const isOpening = (): boolean =>
     [...(node.state?.blocks.values() ?? [])].some(({ phase }) => phase === 'opening');
-  if (!isOpening()) return absent;
+  if (!isOpening()) return setupFailed;
   const stuck = [...(node.state?.blocks.values() ?? [])].find(({ phase }) => phase === 'opening');
-  end();
-  lose(node, (_, input) => input.type === 'published' && input.prefix === stuck?.prefix);
+  stopDropping();
+  dropInputs(node, (_, input) => input.type === 'published' && input.prefix === stuck?.prefix);
   if (!cluster.runUntil(cluster.nowMs + minute, cluster.steps + 20_000))
     return 'a node steps without end';
   return isOpening() ? 'a node still counts on a block that does not open' : undefined;
 }
 
 /** Guardians move the register of an owner that is cut off. It returns, learns of no entry, and writes to the old guardians. */
-function movedMeanwhile(all: Testing): string | undefined {
-  const cluster = clusterOf(all, 4, 9);
-  const owner = at(cluster, 0);
+function movedMeanwhile(sim: Simulator): string | undefined {
+  const cluster = startCluster(sim, 4, 9);
+  const owner = nodeAt(cluster, 0);
   const guardians = guardiansOf(owner).filter((node) => node !== owner);
-  const before = movesOf([owner]);
-  for (const node of cluster.nodes) if (node !== owner) separate(cluster, owner, node);
-  kill(all, guardians[0] as SimNode);
+  const before = countReconfigurations([owner]);
+  for (const node of cluster.nodes) if (node !== owner) cutLink(cluster, owner, node);
+  kill(sim, guardians[0] as SimNode);
   const untilMs = cluster.nowMs + 10 * minute;
-  while (movesOf([owner]) === before && cluster.nowMs < untilMs && !cluster.violation)
+  while (countReconfigurations([owner]) === before && cluster.nowMs < untilMs && !cluster.violation)
     cluster.runUntil(untilMs, cluster.steps + 1);
-  if (movesOf([owner]) === before) return absent;
+  if (countReconfigurations([owner]) === before) return setupFailed;
   // The old guardians must not learn that their value was decided.
   for (const node of cluster.nodes)
-    lose(node, (type) => type === 'gossip' || type.startsWith('sync'));
+    dropInputs(node, (type) => type === 'gossip' || type.startsWith('sync'));
   owner.take({ type: 'wanted', pool: 'default' });
   cluster.links.mendAll();
   wait(cluster, minute);

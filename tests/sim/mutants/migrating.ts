@@ -2,18 +2,18 @@
 import type { Cluster, SimNode } from '@hedgerow/core/testing';
 import { prefixOf } from '../../../packages/core/src/address/index.ts';
 import type { FenceStep } from '../../../packages/core/src/fence/index.ts';
-import { at, minute, separate, type Testing, tuning, wait } from './stage.ts';
+import { cutLink, minute, nodeAt, type Simulator, tuning, wait } from './stage.ts';
 
-const deeds = { import: 0, startOld: 3, undo: 6, begin: 7, end: 8 };
+const actionCodes = { import: 0, startOld: 3, undo: 6, begin: 7, end: 8 };
 
 /** A cluster whose first pool is about to be migrated; n0 is its operator. `isShared`: from one range for all machines. */
-function stage(all: Testing, size: number, isShared: boolean) {
-  const cluster = new all.Cluster(11, size, { checkers: all.allCheckers, tuning });
+function setUp(sim: Simulator, size: number, isShared: boolean) {
+  const cluster = new sim.Cluster(11, size, { checkers: sim.allCheckers, tuning });
   wait(cluster, minute);
-  const event = all.allFaultEvents.find(({ name }) => name === 'migrate');
-  const play = (deed: keyof typeof deeds, node: number, thenMs = 10_000): void => {
-    event?.play(cluster, [node, deeds[deed], isShared ? 23 : 22]);
-    wait(cluster, thenMs);
+  const event = sim.allFaultEvents.find(({ name }) => name === 'migrate');
+  const play = (action: keyof typeof actionCodes, node: number, waitMs = 10_000): void => {
+    event?.play(cluster, [node, actionCodes[action], isShared ? 23 : 22]);
+    wait(cluster, waitMs);
   };
   return { cluster, play };
 }
@@ -26,60 +26,60 @@ function allocateEverywhere(cluster: Cluster): string | undefined {
 }
 
 function isolate(cluster: Cluster, node: SimNode): void {
-  for (const other of cluster.nodes) if (other !== node) separate(cluster, node, other);
+  for (const other of cluster.nodes) if (other !== node) cutLink(cluster, node, other);
 }
 
 const fenceAt = (node: SimNode) => node.state?.fences?.get('default');
 
 /** One node has imported its subnet: it allocates there, and no node allocates anywhere else. */
-function oneImported(all: Testing): string | undefined {
-  const { cluster, play } = stage(all, 3, false);
+function oneImported(sim: Simulator): string | undefined {
+  const { cluster, play } = setUp(sim, 3, false);
   play('import', 1);
   play('end', 0);
-  const found = allocateEverywhere(cluster);
-  const isServed = at(cluster, 1).containers.running.length === 8;
-  return found ?? (isServed ? undefined : 'the imported node gets no addresses in its own range');
+  const problem = allocateEverywhere(cluster);
+  const isServed = nodeAt(cluster, 1).containers.running.length === 8;
+  return problem ?? (isServed ? undefined : 'the imported node gets no addresses in its own range');
 }
 
 /** A node that has not heard of the fence allocates: the import must not have gone on. */
-function cutOffFromFence(all: Testing): string | undefined {
-  const { cluster, play } = stage(all, 3, true);
-  isolate(cluster, at(cluster, 0));
-  isolate(cluster, at(cluster, 2));
+function cutOffFromFence(sim: Simulator): string | undefined {
+  const { cluster, play } = setUp(sim, 3, true);
+  isolate(cluster, nodeAt(cluster, 0));
+  isolate(cluster, nodeAt(cluster, 2));
   play('import', 1);
   return allocateEverywhere(cluster);
 }
 
 /** Containers of the old allocator outlive the migration. */
-function heldAfterEnd(all: Testing): string | undefined {
-  const { cluster, play } = stage(all, 2, true);
+function heldAfterEnd(sim: Simulator): string | undefined {
+  const { cluster, play } = setUp(sim, 2, true);
   play('import', 0);
   for (let each = 0; each < 3; each += 1) play('startOld', 1, 0);
   play('import', 1);
   play('end', 0);
-  if (fenceAt(at(cluster, 1))?.state !== 'ended') return 'the situation does not come about';
+  if (fenceAt(nodeAt(cluster, 1))?.state !== 'ended') return 'the situation does not come about';
   return allocateEverywhere(cluster);
 }
 
 /** After a migration, old containers hold all the reserve, and every node waits for a block. */
-function onlyFencedLeft(all: Testing): string | undefined {
+function onlyFencedLeft(sim: Simulator): string | undefined {
   const pool = { name: 'default', prefix: '10.0.0.0/26', blockLength: 30, subnet: 'pool' } as const;
-  const small = { ...tuning, lowFree: 1, highFree: 2 };
-  const cluster = new all.Cluster(11, 3, {
-    checkers: all.allCheckers,
-    tuning: small,
+  const lowWatermarks = { ...tuning, lowFree: 1, highFree: 2 };
+  const cluster = new sim.Cluster(11, 3, {
+    checkers: sim.allCheckers,
+    tuning: lowWatermarks,
     pools: [pool],
   });
-  const take = (node: SimNode, step: FenceStep): void => {
+  const applyStep = (node: SimNode, step: FenceStep): void => {
     node.take({ type: 'migration', pool: 'default', step });
     wait(cluster, 10_000);
   };
   wait(cluster, minute);
-  const operator = at(cluster, 0);
+  const operator = nodeAt(cluster, 0);
   const held = Array.from({ length: 61 }, (_, each) => prefixOf(`10.0.0.${2 + each}/32`));
-  take(operator, { step: 'begin', range: [prefixOf(pool.prefix)] });
-  for (const node of cluster.nodes) take(node, { step: 'imported', own: [], held });
-  take(operator, { step: 'end' });
+  applyStep(operator, { step: 'begin', range: [prefixOf(pool.prefix)] });
+  for (const node of cluster.nodes) applyStep(node, { step: 'imported', own: [], held });
+  applyStep(operator, { step: 'end' });
   const fence = fenceAt(operator);
   if (fence?.state !== 'ended' || fence.fenced.length === 0)
     return 'the situation does not come about';
@@ -90,32 +90,32 @@ function onlyFencedLeft(all: Testing): string | undefined {
 }
 
 /** The end reaches n2 by gossip, and the held addresses that it names do not. */
-function endOvertakes(all: Testing): string | undefined {
-  const { cluster, play } = stage(all, 3, true);
-  const [holder, late] = [at(cluster, 1), at(cluster, 2)];
+function endOvertakes(sim: Simulator): string | undefined {
+  const { cluster, play } = setUp(sim, 3, true);
+  const [holder, late] = [nodeAt(cluster, 1), nodeAt(cluster, 2)];
   play('import', 0);
   play('import', 2);
   play('startOld', 1, 0);
-  const take = late.take.bind(late);
+  const deliver = late.take.bind(late);
   late.take = (input) => {
     const isSync = input.type === 'message' && input.message.type === 'syncUpdate';
-    if (!isSync && !(input.type === 'gossip' && input.from === holder.member)) take(input);
+    if (!isSync && !(input.type === 'gossip' && input.from === holder.member)) deliver(input);
   };
   play('import', 1);
   play('end', 0);
   const fence = fenceAt(late);
   const isOvertaken =
-    fence?.statements.get(at(cluster, 0).member)?.isEnded && fence.held.size === 0;
+    fence?.statements.get(nodeAt(cluster, 0).member)?.isEnded && fence.held.size === 0;
   if (!isOvertaken) return 'the situation does not come about';
   return fence.state === 'open' ? undefined : 'a node lifts the range without the held addresses';
 }
 
 /** An undo and the end are typed on the two sides of a partition. */
-function undoneApart(all: Testing): string | undefined {
-  const { cluster, play } = stage(all, 2, false);
+function undoneApart(sim: Simulator): string | undefined {
+  const { cluster, play } = setUp(sim, 2, false);
   play('import', 0);
   play('import', 1);
-  isolate(cluster, at(cluster, 1));
+  isolate(cluster, nodeAt(cluster, 1));
   play('undo', 1);
   play('end', 0);
   cluster.links.mendAll();
@@ -124,16 +124,16 @@ function undoneApart(all: Testing): string | undefined {
 }
 
 /** The old allocator gets its subnet back while the migration is open. */
-function undone(all: Testing): string | undefined {
-  const { cluster, play } = stage(all, 2, false);
+function undone(sim: Simulator): string | undefined {
+  const { cluster, play } = setUp(sim, 2, false);
   play('import', 1);
   play('undo', 1);
   return allocateEverywhere(cluster);
 }
 
 /** A node joins whose agent is too old to confirm anything. */
-function oldJoiner(all: Testing): string | undefined {
-  const { cluster, play } = stage(all, 2, false);
+function oldJoiner(sim: Simulator): string | undefined {
+  const { cluster, play } = setUp(sim, 2, false);
   play('import', 0);
   const joiner = cluster.addNode();
   joiner.start();
@@ -144,9 +144,9 @@ function oldJoiner(all: Testing): string | undefined {
 }
 
 /** A plain member tries to fence a pool in which another node has containers. */
-function fencedInUse(all: Testing): string | undefined {
-  const { cluster, play } = stage(all, 3, true);
-  at(cluster, 2).containers.add();
+function fencedInUse(sim: Simulator): string | undefined {
+  const { cluster, play } = setUp(sim, 3, true);
+  nodeAt(cluster, 2).containers.add();
   wait(cluster, 5_000);
   play('import', 1);
   const fencing = cluster.nodes.find((node) => fenceAt(node)?.state === 'open');
@@ -154,7 +154,7 @@ function fencedInUse(all: Testing): string | undefined {
 }
 
 /** By name. */
-export const migrating = {
+export const migrationSituations = {
   oneImported,
   cutOffFromFence,
   heldAfterEnd,

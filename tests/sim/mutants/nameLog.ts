@@ -2,37 +2,37 @@
 import { type Mutant, mutant } from './types.ts';
 
 const tests = '../../../tests/sim/nameLog';
-type Parts = Parameters<typeof mutant>;
+type MutantArgs = Parameters<typeof mutant>;
 
-export function bySeeds(...parts: Parts): Mutant {
+export function killedBySeeds(...parts: MutantArgs): Mutant {
   return { ...mutant(...parts), test: [`${tests}/simulate.slow.test.ts`, 'keeps its invariants'] };
 }
 
-function bySituation(test: string, ...parts: Parts): Mutant {
+function killedBySituation(test: string, ...parts: MutantArgs): Mutant {
   return { ...mutant(...parts), test: [`${tests}/situations.test.ts`, test] };
 }
 
-function byLateCall(test: string, ...parts: Parts): Mutant {
+function killedByLateCall(test: string, ...parts: MutantArgs): Mutant {
   return { ...mutant(...parts), test: [`${tests}/lateCalls.test.ts`, test] };
 }
 
-function byRestore(test: string, ...parts: Parts): Mutant {
+function killedByRestore(test: string, ...parts: MutantArgs): Mutant {
   return { ...mutant(...parts), test: [`${tests}/restores.test.ts`, test] };
 }
 
-function byRule(test: string, ...parts: Parts): Mutant {
+function killedByUnitTest(test: string, ...parts: MutantArgs): Mutant {
   return { ...mutant(...parts), test: ['nameLog/nameLog.test.ts', test] };
 }
 
 export const nameLog: readonly Mutant[] = [
-  bySeeds(
+  killedBySeeds(
     'logLocalRead',
     'a read is answered without a quorum',
     'nameLog/nameLog.ts',
     'if (problem === undefined)',
     "if (command.type === 'read') replica.answers.push({ call, outcome: { ok: true, value: [] } }); else if (problem === undefined)",
   ),
-  byLateCall(
+  killedByLateCall(
     'is executed once',
     'logAppliedTwice',
     'a repeated batch is applied again',
@@ -40,21 +40,21 @@ export const nameLog: readonly Mutant[] = [
     'mayBeApplied(replica, batch) ||',
     '',
   ),
-  bySeeds(
+  killedBySeeds(
     'logInheritsNothing',
     'a new leader ignores the votes in its promises',
     'nameLog/election.ts',
     'role.promises.set(from, message.accepted)',
     'role.promises.set(from, undefined)',
   ),
-  bySeeds(
+  killedBySeeds(
     'logHalfIsMajority',
     'half of the voters count as a majority',
     'nameLog/voters.ts',
     '* 2 > voters.length',
     '* 2 >= Math.max(1, voters.length)',
   ),
-  byRule(
+  killedByUnitTest(
     'only once it is stored',
     'logVotesUnstored',
     'a vote is sent before it is on disk',
@@ -62,7 +62,7 @@ export const nameLog: readonly Mutant[] = [
     'sendWhenStored(replica, following.member,',
     'send(replica, [following.member],',
   ),
-  bySituation(
+  killedBySituation(
     'absent voter',
     'logKeepsAbsent',
     'a spare member does not replace an absent voter',
@@ -70,7 +70,7 @@ export const nameLog: readonly Mutant[] = [
     '...lost, ...absent,',
     '...lost,',
   ),
-  bySituation(
+  killedBySituation(
     'has just lost its volume',
     'logFourthVoter',
     'a replica that lost its volume becomes a voter beside its former self',
@@ -78,7 +78,7 @@ export const nameLog: readonly Mutant[] = [
     'heardMs(replica, voter) > spareSinceMs',
     'isReachable(replica, voter)',
   ),
-  bySituation(
+  killedBySituation(
     'absent fourth',
     'logKeepsFourth',
     'an absent fourth voter keeps raising the majority',
@@ -86,7 +86,7 @@ export const nameLog: readonly Mutant[] = [
     'if (voters.length % 2 === 0) options',
     'if (false) options',
   ),
-  bySituation(
+  killedBySituation(
     'distant member',
     'logNeverCurrent',
     'a slow member never becomes a voter of a busy log',
@@ -94,21 +94,21 @@ export const nameLog: readonly Mutant[] = [
     'nowMs - firstMissing.appliedMs < silenceMs',
     'false',
   ),
-  bySeeds(
+  killedBySeeds(
     'logTakenIgnored',
     'a requested address is bound although it has a name',
     'nameLog/workspace.ts',
     'if (holder === undefined) return',
     'return',
   ),
-  bySeeds(
+  killedBySeeds(
     'logNameIgnored',
     'a name that has an address gets another',
     'nameLog/execute.ts',
     'existing(draft, request) ??',
     '',
   ),
-  bySituation(
+  killedBySituation(
     'only member',
     'logLeavesEarly',
     'a voter leaves before it is replaced',
@@ -116,14 +116,14 @@ export const nameLog: readonly Mutant[] = [
     '&& !votes && areVotersInformed(replica)',
     '',
   ),
-  bySeeds(
+  killedBySeeds(
     'logChunkSkipped',
     'a snapshot omits the first row of each chunk',
     'nameLog/catchUp.ts',
     'for (const row of rows) storage',
     'for (const row of rows.slice(1)) storage',
   ),
-  bySituation(
+  killedBySituation(
     'may have lost',
     'logSilentLoss',
     'a census hides that it may have lost allocations',
@@ -131,7 +131,7 @@ export const nameLog: readonly Mutant[] = [
     'if (mayHaveLost)',
     'if (false)',
   ),
-  bySituation(
+  killedBySituation(
     'restored disk has forked',
     'logSilentFork',
     'a replica discards a conflicting history silently',
@@ -139,7 +139,7 @@ export const nameLog: readonly Mutant[] = [
     'hasForked: true,',
     '',
   ),
-  byRule(
+  killedByUnitTest(
     'a replica does not vote in a term below its own',
     'logOldTerm',
     'a replica votes for a deposed leader',
@@ -147,7 +147,7 @@ export const nameLog: readonly Mutant[] = [
     'message.term < storage.head.term',
     'false',
   ),
-  byRule(
+  killedByUnitTest(
     'lacks a decided entry',
     'logPromisesLaggard',
     'a candidate that lags gets a promise',
@@ -155,7 +155,7 @@ export const nameLog: readonly Mutant[] = [
     'isBehind || ',
     '',
   ),
-  byRule(
+  killedByUnitTest(
     'one candidate per term',
     'logPromisesTwice',
     'two candidates get a promise for one term',
@@ -163,7 +163,7 @@ export const nameLog: readonly Mutant[] = [
     'isPromised || ',
     '',
   ),
-  byRule(
+  killedByUnitTest(
     'omits a member',
     'logPartialCensus',
     'a census may omit a member',
@@ -171,7 +171,7 @@ export const nameLog: readonly Mutant[] = [
     '!agreesOnMembers(replica, census)',
     'false',
   ),
-  byRule(
+  killedByUnitTest(
     'highest term',
     'logInheritsOldest',
     'a new leader proposes the vote with the lowest term',
@@ -179,7 +179,7 @@ export const nameLog: readonly Mutant[] = [
     'b.term - a.term',
     'a.term - b.term',
   ),
-  byRule(
+  killedByUnitTest(
     'another database',
     'logEmptyDiskVotes',
     'a member with a new database counts as its former voter',
@@ -187,7 +187,7 @@ export const nameLog: readonly Mutant[] = [
     ' && voter.store === store',
     '',
   ),
-  byLateCall(
+  killedByLateCall(
     'that changed nothing',
     'logLateCall',
     'an abandoned call takes effect after its repetition',
@@ -195,7 +195,7 @@ export const nameLog: readonly Mutant[] = [
     'lastIndex > batch.seen',
     'false',
   ),
-  byLateCall(
+  killedByLateCall(
     'has inherited',
     'logLateCallInherited',
     'a new leader overlooks the commands of an inherited entry',
@@ -203,7 +203,7 @@ export const nameLog: readonly Mutant[] = [
     'inherited ?? replica.storage.head.at',
     'replica.storage.head.at',
   ),
-  byLateCall(
+  killedByLateCall(
     'no longer remembers',
     'logLateCallForgotten',
     'a name that the leader no longer remembers counts as untouched',
@@ -211,7 +211,7 @@ export const nameLog: readonly Mutant[] = [
     'this.#unknownUpTo = index;',
     '',
   ),
-  byLateCall(
+  killedByLateCall(
     'rest of its batch',
     'logResendsCancelled',
     'a cancelled call is sent again with its batch',
@@ -219,7 +219,7 @@ export const nameLog: readonly Mutant[] = [
     'forwarded.commands = forwarded',
     'forwarded',
   ),
-  byLateCall(
+  killedByLateCall(
     'slow member',
     'logStarves',
     'fast members keep overtaking a renewed batch',
@@ -227,7 +227,7 @@ export const nameLog: readonly Mutant[] = [
     'if (queued.isRenewed)',
     'if (false)',
   ),
-  byRestore(
+  killedByRestore(
     'random restores',
     'logLongerWins',
     'the longer history replaces that of a majority',
@@ -235,7 +235,7 @@ export const nameLog: readonly Mutant[] = [
     'if (!isContested(replica)) return [];',
     'return rivalsOf(replica).filter((each) => lastReport(replica, each).at.index > replica.storage.head.at.index);',
   ),
-  byRule(
+  killedByUnitTest(
     'a replica does not adopt a conflicting snapshot from a single peer that has not announced the fork',
     'logTakesAnySnapshot',
     'a replica takes a contradicting snapshot from any peer',
@@ -243,7 +243,7 @@ export const nameLog: readonly Mutant[] = [
     'isFork && !isWinner',
     'false',
   ),
-  byRestore(
+  killedByRestore(
     'neither side',
     'logSettlesEarly',
     'a fork is settled without a majority while a member is unreachable',
@@ -251,7 +251,7 @@ export const nameLog: readonly Mutant[] = [
     'reports.length === members.length',
     'true',
   ),
-  byRestore(
+  killedByRestore(
     'random restores',
     'logErasesLoser',
     'the names that lose a fork are erased',
@@ -259,7 +259,7 @@ export const nameLog: readonly Mutant[] = [
     'this.discarded = rows;',
     '',
   ),
-  byRestore(
+  killedByRestore(
     'stored its mark',
     'logIgnoresMark',
     'a voter below its mark keeps voting',
@@ -267,7 +267,7 @@ export const nameLog: readonly Mutant[] = [
     ' becomeNewStore(replica);',
     ';',
   ),
-  byRestore(
+  killedByRestore(
     'only peer',
     'logCopyVotes',
     'a copied store votes at once',
@@ -275,7 +275,7 @@ export const nameLog: readonly Mutant[] = [
     'view.isCopied === true',
     'false',
   ),
-  byRestore(
+  killedByRestore(
     'another copy',
     'logCopyWitness',
     'two copied stores confirm each other',
@@ -283,7 +283,7 @@ export const nameLog: readonly Mutant[] = [
     'witness.isUnconfirmed ||',
     '',
   ),
-  byRestore(
+  killedByRestore(
     'forgotten vote',
     'logCopyForgetsVote',
     'a copied store does not take back its last vote',
@@ -291,7 +291,7 @@ export const nameLog: readonly Mutant[] = [
     'storage.update({ accepted })',
     '',
   ),
-  bySituation(
+  killedBySituation(
     'while two are off',
     'logLeaveBlocked',
     'two absent voters of five keep a third from leaving',
@@ -299,7 +299,7 @@ export const nameLog: readonly Mutant[] = [
     'leaving.length > 0',
     'false',
   ),
-  byRule(
+  killedByUnitTest(
     'follows entry 2',
     'logVotesBlindly',
     'a replica votes for an invalid entry',

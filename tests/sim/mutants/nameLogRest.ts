@@ -1,17 +1,17 @@
 // Mutants of the name log's sleep, and of the syncs that it runs on another thread.
 import { type Mutant, mutant } from './types.ts';
 
-type Parts = [test: string, name: string, says: string, search: string, replace: string];
+type MutantArgs = [test: string, name: string, says: string, search: string, replace: string];
 const writer = '../../node-agent/src/store/backgroundWriter';
 
-function sleepMutant(...[test, name, description, search, replace]: Parts): Mutant {
+function sleepMutant(...[test, name, description, search, replace]: MutantArgs): Mutant {
   return {
     ...mutant(name, description, 'nameLog/rest.ts', search, replace),
     test: ['../../../tests/sim/nameLog/rest.test.ts', test],
   };
 }
 
-function ofWriter(...[test, name, description, search, replace]: Parts): Mutant {
+function writerMutant(...[test, name, description, search, replace]: MutantArgs): Mutant {
   return {
     ...mutant(name, description, `${writer}.ts`, search, replace),
     test: [`${writer}.test.ts`, test],
@@ -61,21 +61,21 @@ export const nameLogSleepMutants: readonly Mutant[] = [
     'rest.stoodAtMs = replica.nowMs',
     '',
   ),
-  ofWriter(
+  writerMutant(
     'a power cut',
     'logVotesBeforeSync',
     'a write is reported before its sync',
     'await this.#files.log.sync();',
     'void this.#files.log.sync();',
   ),
-  ofWriter(
+  writerMutant(
     'a power cut',
     'logRestartUnsynced',
     'the write-ahead log is overwritten before its new header is synced',
     'await file.sync();',
     'if (file === this.#files?.main) await file.sync();',
   ),
-  ofWriter(
+  writerMutant(
     'another transaction',
     'logMergeOvertaken',
     'a transaction overtakes the sync of a merge',

@@ -1,83 +1,83 @@
 // Mutants of the values and updates in the name log.
-import { bySeeds } from './nameLog.ts';
+import { killedBySeeds } from './nameLog.ts';
 import { type Mutant, mutant } from './types.ts';
 
-function byScript(test: string, ...parts: Parameters<typeof mutant>): Mutant {
+function killedByScript(test: string, ...parts: Parameters<typeof mutant>): Mutant {
   return { ...mutant(...parts), test: ['../../../tests/sim/nameLog/values.test.ts', test] };
 }
 
 export const nameValues: readonly Mutant[] = [
-  bySeeds(
+  killedBySeeds(
     'valueIgnoresRevision',
     'an update ignores its condition',
     'nameLog/update.ts',
     'ifRevision !== revision',
     'false',
   ),
-  bySeeds(
+  killedBySeeds(
     'releaseIgnoresRevision',
     'a release ignores its condition',
     'nameLog/release.ts',
     'revision !== ifRevision',
     'false',
   ),
-  bySeeds(
+  killedBySeeds(
     'valueKeepsRevision',
     'an update gets no new revision',
     'nameLog/update.ts',
     '++draft.revision',
     'draft.revision',
   ),
-  bySeeds(
+  killedBySeeds(
     'valueLostInRename',
     'a rename drops the value',
     'nameLog/update.ts',
     'value = held[0]?.value,',
     'value,',
   ),
-  bySeeds(
+  killedBySeeds(
     'valueUpdatesOnePool',
     'an update changes only one pool of the name',
     'nameLog/update.ts',
     'rewrite(space, command, held)',
     'rewrite(space, command, held.slice(0, 1))',
   ),
-  bySeeds(
+  killedBySeeds(
     'valueRenameUnrepeatable',
     'a repeated rename is refused',
     'nameLog/update.ts',
     'row.renameId === renameId',
     'false',
   ),
-  bySeeds(
+  killedBySeeds(
     'valueRenamesAnyName',
     'the rename of a missing name succeeds if the new name exists',
     'nameLog/update.ts',
     'row.renameId === renameId',
     'true',
   ),
-  bySeeds(
+  killedBySeeds(
     'valueSilentlyDropped',
     'an allocation confirms a value that it does not store',
     'nameLog/execute.ts',
     'otherValue(draft, request) ??',
     '',
   ),
-  bySeeds(
+  killedBySeeds(
     'valueSnapshotUnreported',
     'a snapshot does not report new values',
     'nameLog/apply.ts',
     'isUpdated && !isStillHeld',
     'false',
   ),
-  bySeeds(
+  killedBySeeds(
     'valueAllocatedTwice',
     'a snapshot reports a recreated name without its release',
     'nameLog/apply.ts',
     ' && twin?.value !== undefined',
     '',
   ),
-  byScript(
+  killedByScript(
     'in a snapshot',
     'valueWeighsNothing',
     'a chunk of a snapshot with values exceeds a frame',
@@ -85,7 +85,7 @@ export const nameValues: readonly Mutant[] = [
     'value === undefined ? 1 : 2',
     '1',
   ),
-  byScript(
+  killedByScript(
     'stores no revision',
     'valueRevisionTooEarly',
     'older replicas receive revisions',

@@ -1,23 +1,23 @@
 // Mutants of addresses that follow names.
 import type { Situation } from './situations.ts';
-import { type Mutant, mutant, shownIn } from './types.ts';
+import { type Mutant, mutant, withSituation } from './types.ts';
 
-const [due, own] = ['cluster/names/due.ts', 'cluster/names/due.ts'];
-const [spread, table] = ['cluster/names/spread.ts', 'cluster/names/table.ts'];
+const [scheduleFile, ownNamesFile] = ['cluster/names/due.ts', 'cluster/names/due.ts'];
+const [replicateFile, tableFile] = ['cluster/names/spread.ts', 'cluster/names/table.ts'];
 
-const one = (situation: Situation, ...parts: Parameters<typeof mutant>): Mutant =>
-  shownIn(situation, mutant(...parts));
+const situationMutant = (situation: Situation, ...parts: Parameters<typeof mutant>): Mutant =>
+  withSituation(situation, mutant(...parts));
 
 export const names: readonly Mutant[] = [
-  one(
+  situationMutant(
     'movesAround',
     'nameNotSent',
     'a node tells no peer of a new name',
-    spread,
+    replicateFile,
     "if (added.length > 0) sendAll(turn, { type: 'names', bindings: added });",
     '',
   ),
-  one(
+  situationMutant(
     'movesAround',
     'nameCoolsDown',
     'an address cools down before it follows its name',
@@ -25,39 +25,39 @@ export const names: readonly Mutant[] = [
     "cause === 'moved' ?",
     'false ?',
   ),
-  one(
+  situationMutant(
     'movesInCrowd',
     'nameNotForwarded',
     'names are not forwarded in a large cluster',
-    spread,
+    replicateFile,
     'if (isLargeCluster(state))',
     'if (false)',
   ),
-  one(
+  situationMutant(
     'holderUnreachable',
     'nameNotStored',
     'a restart forgets all names',
-    due,
+    scheduleFile,
     'merge(names, stored);',
     '',
   ),
-  one(
+  situationMutant(
     'learnedLater',
     'nameNotCompared',
     'a peer with another hash does not send its table',
-    spread,
+    replicateFile,
     'hash === hashOf(names)',
     'true',
   ),
-  one(
+  situationMutant(
     'holderForgotten',
     'nameExpiresHeldDown',
     'the time of a name runs during the hold-down',
-    own,
+    ownNamesFile,
     "if (holding?.use === 'resting') return heldDown(names, known);",
     '',
   ),
-  one(
+  situationMutant(
     'holderForgotten',
     'nameReserveOpened',
     'a kept address in the reserve counts as free space',
@@ -65,7 +65,7 @@ export const names: readonly Mutant[] = [
     'containing(reserve, pool, address)',
     'false',
   ),
-  one(
+  situationMutant(
     'keptUntilFull',
     'nameNeverYields',
     'a kept address is withheld from a full pool',
@@ -73,7 +73,7 @@ export const names: readonly Mutant[] = [
     'if (oldest === undefined) return;',
     'return;',
   ),
-  one(
+  situationMutant(
     'lastResortAwaited',
     'fullBeforeLastResort',
     'a survey ends the wait while a kept address is being fetched',
@@ -81,7 +81,7 @@ export const names: readonly Mutant[] = [
     '.filter(({ isLastResort }) => isLastResort)',
     '.filter(() => false)',
   ),
-  one(
+  situationMutant(
     'keptDuringCooldown',
     'lastResortInCooldown',
     'a kept address is fetched while a free one is in cooldown',
@@ -89,7 +89,7 @@ export const names: readonly Mutant[] = [
     '!isDue || isCoolingDown(turn, pool)',
     '!isDue',
   ),
-  one(
+  situationMutant(
     'keptAfterCooldown',
     'cooldownNeverEnds',
     'a kept address is withheld although no block is in cooldown',
@@ -97,7 +97,7 @@ export const names: readonly Mutant[] = [
     '!isDue || isCoolingDown(turn, pool)',
     'true',
   ),
-  one(
+  situationMutant(
     'freeAfterSlowLastResort',
     'lastResortTwice',
     'two kept addresses are fetched for one container',
@@ -105,7 +105,7 @@ export const names: readonly Mutant[] = [
     'fetching(turn, names, pool) >=',
     '0 >=',
   ),
-  one(
+  situationMutant(
     'freeAfterLastResorts',
     'lastResortInherited',
     'the wait of earlier containers counts for the next one',
@@ -113,7 +113,7 @@ export const names: readonly Mutant[] = [
     ' || isServed',
     '',
   ),
-  one(
+  situationMutant(
     'freeAddressIsSlow',
     'lastResortBeforeOffer',
     'a kept address is taken while a free one is on its way',
@@ -121,7 +121,7 @@ export const names: readonly Mutant[] = [
     'if (isOfferPending(state, pool.name)) return;',
     '',
   ),
-  one(
+  situationMutant(
     'openBehindOffline',
     'offlineCalledInUse',
     'a donor refuses an offline block as if it might grant it soon',
@@ -129,7 +129,7 @@ export const names: readonly Mutant[] = [
     'isMarkedOffline(turn.state, pool.name, block)',
     'false',
   ),
-  one(
+  situationMutant(
     'reserveBehindOffline',
     'refusedLastResortFirst',
     'a kept address that its owner never grants is requested again before the others',
@@ -137,15 +137,15 @@ export const names: readonly Mutant[] = [
     'refusedMs(one) - refusedMs(other)',
     '0',
   ),
-  one(
+  situationMutant(
     'movesOnRelease',
     'releaseWakesNoRequest',
     'a waiting node ignores the announcement of a release',
-    spread,
+    replicateFile,
     'awaited && binding.releasedAtMs !== undefined',
     'false',
   ),
-  one(
+  situationMutant(
     'movesOnRelease',
     'keptNotPromised',
     'a kept block is granted only on a second request',
@@ -153,7 +153,7 @@ export const names: readonly Mutant[] = [
     "if (block?.phase === 'open') return { closes: true };",
     '',
   ),
-  one(
+  situationMutant(
     'nodeDrained',
     'drainRateLimited',
     'the rate limit stops the names of a drained node',
@@ -161,7 +161,7 @@ export const names: readonly Mutant[] = [
     'keptCost = 1 / 12',
     'keptCost = 1 / 4',
   ),
-  one(
+  situationMutant(
     'lastResortContended',
     'contendedAwaited',
     'a node keeps requesting a kept address that goes to another node',
@@ -169,19 +169,19 @@ export const names: readonly Mutant[] = [
     "'contended'",
     "'none'",
   ),
-  one(
+  situationMutant(
     'expiredOrDropped',
     'nameNeverExpires',
     'a name keeps its address for ever',
-    table,
+    tableFile,
     "binding.key === '' || untilOf(turn.state, binding) <= wallOf(turn)",
     "binding.key === ''",
   ),
-  one(
+  situationMutant(
     'expiredOrDropped',
     'nameOldestWins',
     'of two addresses of a name, the older one counts',
-    table,
+    tableFile,
     'binding.sinceMs - other.sinceMs',
     'other.sinceMs - binding.sinceMs',
   ),

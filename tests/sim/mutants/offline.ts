@@ -1,23 +1,23 @@
 // Mutants of offline blocks.
 import type { Situation } from './situations.ts';
-import { type Mutant, mutant, shownIn } from './types.ts';
+import { type Mutant, mutant, withSituation } from './types.ts';
 
 const recordFile = 'cluster/supply/offlineMarks.ts';
-const use = 'cluster/supply/offlineUse.ts';
+const useFile = 'cluster/supply/offlineUse.ts';
 
-const one = (situation: Situation, ...parts: Parameters<typeof mutant>): Mutant =>
-  shownIn(situation, mutant(...parts));
+const situationMutant = (situation: Situation, ...parts: Parameters<typeof mutant>): Mutant =>
+  withSituation(situation, mutant(...parts));
 
 export const offline: readonly Mutant[] = [
-  one(
+  situationMutant(
     'rebootedUntilIsolated',
     'offlineOpenedLate',
     'a node that is cut off waits ten minutes before it opens its offline blocks',
-    use,
+    useFile,
     'patienceMs = 5_000',
     'patienceMs = 600_000',
   ),
-  one(
+  situationMutant(
     'rebootedAlone',
     'offlineNotFilled',
     'a node opens no block just to have its offline blocks',
@@ -25,15 +25,15 @@ export const offline: readonly Mutant[] = [
     'return count < offlineCount(state, name);',
     'return false;',
   ),
-  one(
+  situationMutant(
     'rebootedAlone',
     'offlineNotOpened',
     'a start without a quorum does not open its offline blocks',
-    use,
+    useFile,
     'openUnconfirmed(turn, block);\n  return found().length > 0;',
     ';\n  return found().length > 0;',
   ),
-  one(
+  situationMutant(
     'rebootedOften',
     'offlineRenewedUnconfirmed',
     'a start without a quorum renews the confirmation',
@@ -41,31 +41,31 @@ export const offline: readonly Mutant[] = [
     '{ ...stored, seenAtMs:',
     '{ ...stored, confirmedAtMs: wallMs, seenAtMs:',
   ),
-  one(
+  situationMutant(
     'rebootedOften',
     'offlineWholeHoldDown',
     'offline blocks serve for the whole hold-down',
-    use,
+    useFile,
     'state.tuning.forgetRestMs / 2',
     'state.tuning.forgetRestMs',
   ),
-  one(
+  situationMutant(
     'clockBehind',
     'offlineClockSetBack',
     'a clock that is set back extends the time',
-    use,
+    useFile,
     'wallMs < seenAtMs || isUnset',
     'isUnset',
   ),
-  one(
+  situationMutant(
     'clockBehind',
     'offlineClockCatchesUp',
     'an unset clock counts once it has run long enough',
-    use,
+    useFile,
     'wallMs < seenAtMs || isUnset',
     'wallMs < seenAtMs',
   ),
-  one(
+  situationMutant(
     'leftUnstored',
     'offlineReleasedMarked',
     'a block returns to the reserve before its mark is gone',
@@ -73,7 +73,7 @@ export const offline: readonly Mutant[] = [
     'if (isMarkedOffline(turn.state, pool, prefix))',
     'if (false)',
   ),
-  one(
+  situationMutant(
     'leftUnstored',
     'offlineFailureIgnored',
     'a failed write of the marks counts as stored',
@@ -81,7 +81,7 @@ export const offline: readonly Mutant[] = [
     'if (failure === undefined) offline.stored',
     'if (true) offline.stored',
   ),
-  one(
+  situationMutant(
     'leftUnstored',
     'offlineKeptOnLeave',
     'a leaving node keeps its marks',
@@ -107,7 +107,7 @@ export const offline: readonly Mutant[] = [
       },
     ],
   },
-  one(
+  situationMutant(
     'keptThoughScarce',
     'offlineWithdrawn',
     'an offline block is withdrawn when it stays empty',
@@ -133,7 +133,7 @@ export const offline: readonly Mutant[] = [
       },
     ],
   },
-  one(
+  situationMutant(
     'disownedWithMarks',
     'offlineDoubtForgotten',
     'a quarantine leaves the confirmation on disk',
@@ -141,23 +141,23 @@ export const offline: readonly Mutant[] = [
     '{ blocks, start, seenAtMs, ...(pinned && !state.isInDoubt && { pinned }) }',
     'stored',
   ),
-  one(
+  situationMutant(
     'copyWithMarks',
     'offlineBesideQuorum',
     'a start that its guardians refuse uses its offline blocks',
-    use,
+    useFile,
     'return reachable < quorum;',
     'return true;',
   ),
-  one(
+  situationMutant(
     'downgraded',
     'offlineStaleMarks',
     'marks count although a later start has not kept them',
-    use,
+    useFile,
     'bootNonce === start || bootNonce === state.bootNonce',
     'true',
   ),
-  one(
+  situationMutant(
     'closedAndReopened',
     'offlineNotReopened',
     'an offline block that was closed stays out of use',

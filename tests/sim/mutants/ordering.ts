@@ -1,30 +1,34 @@
 // Mutants of the write path: the effects of a write happen too early, or never.
-import { type Mutant, mutant, shownIn } from './types.ts';
+import { type Mutant, mutant, withSituation } from './types.ts';
 
-const writes = 'cluster/commit/commit.ts';
-const stores =
+const writesFile = 'cluster/commit/commit.ts';
+const persistLine =
   '  turn.effects.push(persistEffect(write, proposeToSelf(turn, self, estate), update));';
-const proposes = '  proposeOwn(turn, applied, changes);';
+const proposeLine = '  proposeOwn(turn, applied, changes);';
 
 /** What follows from a write of this kind happens before the own store, or a quorum of guardians, has it. */
-function early(name: string, kind: string, says: string): Mutant {
-  const follows = `for (const each of applied) if (each.change?.kind === '${kind}') carryOut(turn, durable(), each, undefined);`;
-  const patches = [stores, proposes].map((search) => ({
-    file: writes,
+function earlyEffectMutant(name: string, kind: string, says: string): Mutant {
+  const effectCode = `for (const each of applied) if (each.change?.kind === '${kind}') carryOut(turn, durable(), each, undefined);`;
+  const patches = [persistLine, proposeLine].map((search) => ({
+    file: writesFile,
     search,
-    replace: `${follows}\n${search}`,
+    replace: `${effectCode}\n${search}`,
   }));
   return { name, says, patches };
 }
 
-export const ordering: readonly Mutant[] = [
-  early('sendBeforePersist', 'grant', 'a grant is sent before it is stored'),
-  early('ackBeforePersist', 'accept', 'a grant is acknowledged before its acceptance is stored'),
-  early('openBeforePersist', 'commit', 'a block is opened before its commit is stored'),
+export const orderingMutants: readonly Mutant[] = [
+  earlyEffectMutant('sendBeforePersist', 'grant', 'a grant is sent before it is stored'),
+  earlyEffectMutant(
+    'ackBeforePersist',
+    'accept',
+    'a grant is acknowledged before its acceptance is stored',
+  ),
+  earlyEffectMutant('openBeforePersist', 'commit', 'a block is opened before its commit is stored'),
   mutant(
     'failedCountsAsStored',
     'a failed write counts as stored',
-    writes,
+    writesFile,
     '  notStored(turn, flight);',
     '  if (flight.isSelf) stored(turn, flight); else notStored(turn, flight);',
   ),
@@ -32,7 +36,7 @@ export const ordering: readonly Mutant[] = [
     ...mutant(
       'forgetAfterFailure',
       'a failed write is not retried',
-      writes,
+      writesFile,
       '  putBack(turn, again);',
       '',
     ),
@@ -45,13 +49,13 @@ export const ordering: readonly Mutant[] = [
     ...mutant(
       'keepPlacesAfterFailure',
       'log positions of entries that were never stored are not reused',
-      writes,
+      writesFile,
       '  env.replica.abandon();',
       '',
     ),
     runs: { faults: { writeError: 0.3, diskFull: 6 }, invariant: 'L4', lastsMs: 600_000 },
   },
-  shownIn(
+  withSituation(
     'countOutdated',
     mutant(
       'releaseBeforeEmpty',
@@ -61,7 +65,7 @@ export const ordering: readonly Mutant[] = [
       "      shut(turn, 'spare', pool.name, block.prefix);\n      noteWithdrawn(turn, pool.name, block.prefix);\n      intend(turn, { kind: 'change', change: { kind: 'release', pool: pool.name, block: block.prefix } });",
     ),
   ),
-  shownIn(
+  withSituation(
     'gossipMissed',
     mutant(
       'keepToOneself',

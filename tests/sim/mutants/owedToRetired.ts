@@ -2,12 +2,20 @@
 import { isRetired } from '@hedgerow/core/internal/checkpoint';
 import { remediesOf } from '@hedgerow/core/internal/recovery';
 import type { Cluster, SimNode } from '@hedgerow/core/testing';
-import { age, checkpointing } from './checkpointStage.ts';
-import { cast, estateOf, type Grant, lose, move, notStaged, twoHolders } from './grantStage.ts';
-import { at, forget, minute, type Testing, wait } from './stage.ts';
+import { advanceGenerations, checkpointCluster } from './checkpointStage.ts';
+import {
+  checkSingleHolder,
+  dropInputs,
+  estateOf,
+  type Grant,
+  grantBlock,
+  pickGrantNodes,
+  setupFailed,
+} from './grantStage.ts';
+import { forget, minute, nodeAt, type Simulator, wait } from './stage.ts';
 
 /** What became of the block before its recipient was retired. */
-type Fate = 'unaccepted' | 'inherited';
+type GrantOutcome = 'unaccepted' | 'inherited';
 
 function ownerOf(node: SimNode, { record: { body } }: Grant): string | undefined {
   return node.replica?.view.lookup(body.pool, body.prefix)?.owner;
@@ -20,31 +28,40 @@ function adviceOf({ state, replica, clock, cluster }: SimNode): readonly string[
 }
 
 /** The donor gets no acknowledgement, and cannot read the recipient's register. */
-function grantUnanswered(cluster: Cluster, donor: SimNode, recipient: SimNode, fate: Fate): Grant {
-  lose(donor, (input) => {
+function grantUnanswered(
+  cluster: Cluster,
+  donor: SimNode,
+  recipient: SimNode,
+  fate: GrantOutcome,
+): Grant {
+  dropInputs(donor, (input) => {
     if (input.type !== 'message') return false;
     const { message, from } = input;
     if (message.type === 'registerAnswer') return message.answer.owner === recipient.member;
     return from === recipient.member && message.type === 'ack';
   });
   if (fate === 'unaccepted')
-    lose(recipient, (input) => input.type === 'message' && input.message.type === 'grant');
-  return move(cluster, donor, recipient);
+    dropInputs(recipient, (input) => input.type === 'message' && input.message.type === 'grant');
+  return grantBlock(cluster, donor, recipient);
 }
 
 /** An operator follows the donor's advice. The block must then be in one register, whose member owns it in the view. */
-function owed(all: Testing, fate: Fate): string | undefined {
-  const cluster = checkpointing(all, 7);
-  const [donor, recipient] = cast(cluster);
-  const heir = at(cluster, 0);
+function grantToRetired(sim: Simulator, fate: GrantOutcome): string | undefined {
+  const cluster = checkpointCluster(sim, 7);
+  const [donor, recipient] = pickGrantNodes(cluster);
+  const heir = nodeAt(cluster, 0);
   const grant = grantUnanswered(cluster, donor, recipient, fate);
-  all.bury(recipient, 'die');
+  sim.bury(recipient, 'die');
   wait(cluster, 5_000);
   forget(cluster, recipient, true);
   wait(cluster, minute);
-  if (estateOf(donor).outbox.length === 0) return `${notStaged}: the grant is not in flight`;
-  if (!age(heir, 6) || donor.replica === undefined || !isRetired(donor.replica, recipient.member))
-    return cluster.violation?.message ?? `${notStaged}: the recipient is not retired`;
+  if (estateOf(donor).outbox.length === 0) return `${setupFailed}: the grant is not in flight`;
+  if (
+    !advanceGenerations(heir, 6) ||
+    donor.replica === undefined ||
+    !isRetired(donor.replica, recipient.member)
+  )
+    return cluster.violation?.message ?? `${setupFailed}: the recipient is not retired`;
 
   const advice = adviceOf(donor);
   const expected =
@@ -65,27 +82,27 @@ function owed(all: Testing, fate: Fate): string | undefined {
   if (ownerOf(heir, grant) === recipient.member) return 'the retired member owns the block';
   if (cluster.nodes.flatMap((node) => (node.isUp ? adviceOf(node) : [])).length > 0)
     return 'a node still has advice';
-  return twoHolders(cluster, grant);
+  return checkSingleHolder(cluster, grant);
 }
 
 /** The retired recipient's machine is still on, so the operator may not force-forget it as it is. */
-function owedAndLeftOn(all: Testing): string | undefined {
-  const cluster = checkpointing(all, 7);
-  const [donor, recipient] = cast(cluster);
+function owedAndLeftOn(sim: Simulator): string | undefined {
+  const cluster = checkpointCluster(sim, 7);
+  const [donor, recipient] = pickGrantNodes(cluster);
   grantUnanswered(cluster, donor, recipient, 'unaccepted');
   recipient.crash('stop', false);
   wait(cluster, 5_000);
   forget(cluster, recipient, true);
   wait(cluster, minute);
-  if (!age(at(cluster, 0), 6) || estateOf(donor).outbox.length === 0)
-    return cluster.violation?.message ?? `${notStaged}: no grant waits for a retired member`;
-  all.followAdvice(cluster);
+  if (!advanceGenerations(nodeAt(cluster, 0), 6) || estateOf(donor).outbox.length === 0)
+    return cluster.violation?.message ?? `${setupFailed}: no grant waits for a retired member`;
+  sim.followAdvice(cluster);
   return cluster.violation?.message;
 }
 
 /** By name. */
 export const owedToRetired = {
   owedAndLeftOn,
-  owedAndUnaccepted: (all: Testing): string | undefined => owed(all, 'unaccepted'),
-  owedAndInherited: (all: Testing): string | undefined => owed(all, 'inherited'),
+  owedAndUnaccepted: (sim: Simulator): string | undefined => grantToRetired(sim, 'unaccepted'),
+  owedAndInherited: (sim: Simulator): string | undefined => grantToRetired(sim, 'inherited'),
 };

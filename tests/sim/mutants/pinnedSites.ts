@@ -1,6 +1,6 @@
 // Situations for pinned blocks. Each says what is wrong, or nothing.
 import type { Cluster, ClusterOptions, SimNode } from '@hedgerow/core/testing';
-import { at, clusterOf, minute, separate, type Testing, wait } from './stage.ts';
+import { cutLink, minute, nodeAt, type Simulator, startCluster, wait } from './stage.ts';
 
 const yearMs = 365 * 86_400_000;
 const tuning = {
@@ -16,43 +16,47 @@ const pools = [
   { name: 'default', prefix: '10.32.0.0/25', blockLength: 30, subnet: 'pool' as const },
 ];
 
-type More = Pick<ClusterOptions, 'checkpoints' | 'featureLevels'>;
+type Overrides = Pick<ClusterOptions, 'checkpoints' | 'featureLevels'>;
 
 /** Nodes that pin one block each. `edge` is the last. */
-function stage(all: Testing, size: number, more: More = {}): { cluster: Cluster; edge: SimNode } {
+function setUp(
+  sim: Simulator,
+  size: number,
+  overrides: Overrides = {},
+): { cluster: Cluster; edge: SimNode } {
   const options = { offlineBlocks: 1, pinsBlocks: true, featureLevels: [5], pools, tuning };
-  const cluster = clusterOf(all, 7, size, { ...options, ...more });
-  return { cluster, edge: at(cluster, size - 1) };
+  const cluster = startCluster(sim, 7, size, { ...options, ...overrides });
+  return { cluster, edge: nodeAt(cluster, size - 1) };
 }
 
 const pinsOf = ({ disk }: SimNode): string[] =>
   (disk.offline?.pinned ?? []).map(({ prefix }) => prefix);
 
-const living = ({ nodes }: Cluster): SimNode[] => nodes.filter(({ isUp }) => isUp);
+const runningNodes = ({ nodes }: Cluster): SimNode[] => nodes.filter(({ isUp }) => isUp);
 
 /** The living node that has this block in hold-down. */
 function heirOf(cluster: Cluster, block: string | undefined): SimNode | undefined {
-  return living(cluster).find(({ disk }) =>
+  return runningNodes(cluster).find(({ disk }) =>
     disk.register.estate.holdings.some(({ prefix, use }) => prefix === block && use === 'resting'),
   );
 }
 
 /** The machine dies and is forgotten. Returns after the hold-down. */
-function lose(all: Testing, node: SimNode, now: boolean = false): void {
+function killAndForget(sim: Simulator, node: SimNode, now: boolean = false): void {
   const { cluster } = node;
-  all.bury(node, 'die');
+  sim.bury(node, 'die');
   wait(cluster, minute);
-  forgetAndWait(all, node, now);
+  forgetAndWait(sim, node, now);
 }
 
-function forgetAndWait(all: Testing, { cluster, member }: SimNode, now: boolean): void {
+function forgetAndWait(sim: Simulator, { cluster, member }: SimNode, now: boolean): void {
   cluster.tried.add('forget');
-  all.tellForget(cluster.nodes.find(({ isUp }) => isUp) as SimNode, member, now);
+  sim.tellForget(cluster.nodes.find(({ isUp }) => isUp) as SimNode, member, now);
   wait(cluster, 5 * minute);
 }
 
 /** How many of so many new containers get an address. */
-function started({ containers, cluster }: SimNode, count: number): number {
+function startContainers({ containers, cluster }: SimNode, count: number): number {
   const before = containers.running.length;
   for (let each = 0; each < count; each += 1) containers.add();
   wait(cluster, 6_000);
@@ -63,14 +67,14 @@ function started({ containers, cluster }: SimNode, count: number): number {
 function fill(cluster: Cluster): number {
   let sum = 0;
   for (let round = 0; round < 40; round += 1)
-    for (const node of living(cluster)) sum += started(node, 3);
+    for (const node of runningNodes(cluster)) sum += startContainers(node, 3);
   return sum;
 }
 
 /** Boots a machine that is cut off. Returns how many containers start on it. */
 function bootAlone(node: SimNode, clockErrorMs: number): number {
   const { cluster } = node;
-  for (const other of cluster.nodes) if (other !== node) separate(cluster, node, other);
+  for (const other of cluster.nodes) if (other !== node) cutLink(cluster, node, other);
   if (node.isUp) node.crash('reboot', true);
   node.containers.reboot();
   Object.assign(node, { buriedBy: undefined, isGone: false, isDead: false });
@@ -78,12 +82,12 @@ function bootAlone(node: SimNode, clockErrorMs: number): number {
   node.wallErrorMs = clockErrorMs;
   node.start();
   wait(cluster, 20_000);
-  return started(node, 6);
+  return startContainers(node, 6);
 }
 
 /** A year passes, the others fill the pool, and the lost machine boots with one clock after another. */
-function bootsLater(cluster: Cluster, edge: SimNode): string | undefined {
-  for (const node of living(cluster)) node.changeClock(1, yearMs);
+function checkLateBoot(cluster: Cluster, edge: SimNode): string | undefined {
+  for (const node of runningNodes(cluster)) node.changeClock(1, yearMs);
   wait(cluster, 10 * minute);
   const filled = fill(cluster);
   const counts = [yearMs, -1e12, -minute, 0].map((errorMs) => bootAlone(edge, errorMs));
@@ -93,42 +97,42 @@ function bootsLater(cluster: Cluster, edge: SimNode): string | undefined {
   return counts.every((count) => count >= 2) ? undefined : `containers started: ${counts}`;
 }
 
-function pinnedAndForgotten(all: Testing): string | undefined {
-  const { cluster, edge } = stage(all, 5);
-  lose(all, edge);
-  return bootsLater(cluster, edge);
+function pinnedAndForgotten(sim: Simulator): string | undefined {
+  const { cluster, edge } = setUp(sim, 5);
+  killAndForget(sim, edge);
+  return checkLateBoot(cluster, edge);
 }
 
 /** One of two members is force-forgotten. */
-function pinnedInPair(all: Testing): string | undefined {
-  const { cluster, edge } = stage(all, 2);
-  all.bury(edge, 'dieBeyond');
+function pinnedInPair(sim: Simulator): string | undefined {
+  const { cluster, edge } = setUp(sim, 2);
+  sim.bury(edge, 'dieBeyond');
   wait(cluster, minute);
   cluster.tried.add('forgetUnsafe');
-  all.tellGiveUp(at(cluster, 0), [edge.member]);
+  sim.tellGiveUp(nodeAt(cluster, 0), [edge.member]);
   wait(cluster, 5 * minute);
-  return bootsLater(cluster, edge);
+  return checkLateBoot(cluster, edge);
 }
 
 /** The only member pins a block, and dies after the cluster has grown. */
-function pinnedAlone(all: Testing): string | undefined {
-  const { cluster, edge } = stage(all, 1);
+function pinnedAlone(sim: Simulator): string | undefined {
+  const { cluster, edge } = setUp(sim, 1);
   if (pinsOf(edge).length === 0) return 'the only member pins no block';
   for (let count = 0; count < 2; count += 1) {
     cluster.addNode(edge).start();
     wait(cluster, 2 * minute);
   }
-  all.bury(edge, 'dieBeyond');
+  sim.bury(edge, 'dieBeyond');
   wait(cluster, minute);
-  forgetAndWait(all, edge, false);
-  return bootsLater(cluster, edge);
+  forgetAndWait(sim, edge, false);
+  return checkLateBoot(cluster, edge);
 }
 
 /** The heir leaves, and the next one dies and is forgotten with `--now`. */
-function pinnedThroughHeirs(all: Testing): string | undefined {
-  const { cluster, edge } = stage(all, 7);
+function pinnedThroughHeirs(sim: Simulator): string | undefined {
+  const { cluster, edge } = setUp(sim, 7);
   const [block] = pinsOf(edge);
-  lose(all, edge);
+  killAndForget(sim, edge);
   const first = heirOf(cluster, block);
   if (first === undefined) return cluster.violation?.message ?? 'no heir has the pinned block';
   if (first.state?.rests.size !== 0) return 'a timer runs for the pinned block';
@@ -138,92 +142,96 @@ function pinnedThroughHeirs(all: Testing): string | undefined {
   const second = heirOf(cluster, block);
   if (second === undefined || second === first)
     return cluster.violation?.message ?? 'the heir does not leave';
-  lose(all, second, true);
-  return bootsLater(cluster, edge);
+  killAndForget(sim, second, true);
+  return checkLateBoot(cluster, edge);
 }
 
 /** A census with `--now` takes the pinned block from a lost heir. */
-function pinnedThroughCensus(all: Testing): string | undefined {
-  const { cluster, edge } = stage(all, 3);
+function pinnedThroughCensus(sim: Simulator): string | undefined {
+  const { cluster, edge } = setUp(sim, 3);
   const [block] = pinsOf(edge);
-  lose(all, edge);
+  killAndForget(sim, edge);
   const heir = heirOf(cluster, block);
   if (heir === undefined) return cluster.violation?.message ?? 'no heir has the pinned block';
-  all.bury(heir, 'dieBeyond');
+  sim.bury(heir, 'dieBeyond');
   wait(cluster, minute);
   cluster.tried.add('forgetUnsafe');
-  all.tellGiveUp(living(cluster)[0] as SimNode, [heir.member], true);
+  sim.tellGiveUp(runningNodes(cluster)[0] as SimNode, [heir.member], true);
   wait(cluster, 5 * minute);
-  return bootsLater(cluster, edge);
+  return checkLateBoot(cluster, edge);
 }
 
 /** Checkpoints retire the forgotten member, and all agents restart. */
-function retire(all: Testing): { cluster: Cluster; edge: SimNode; isRetired: boolean } {
-  const { cluster, edge } = stage(all, 5, { checkpoints: { entries: 5, everyMs: 10_000 } });
-  lose(all, edge);
+function retire(sim: Simulator): { cluster: Cluster; edge: SimNode; isRetired: boolean } {
+  const { cluster, edge } = setUp(sim, 5, { checkpoints: { entries: 5, everyMs: 10_000 } });
+  killAndForget(sim, edge);
   for (let round = 0; round < 30; round += 1) {
-    for (const node of living(cluster)) {
+    for (const node of runningNodes(cluster)) {
       node.host = 100 + round;
       node.take({ type: 'announce', body: node.announcement() });
     }
     wait(cluster, minute);
   }
-  for (const node of living(cluster)) {
+  for (const node of runningNodes(cluster)) {
     node.crash('crash', false);
     node.start();
     wait(cluster, 20_000);
   }
-  return { cluster, edge, isRetired: at(cluster, 0).replica?.members.has(edge.member) === false };
+  return {
+    cluster,
+    edge,
+    isRetired: nodeAt(cluster, 0).replica?.members.has(edge.member) === false,
+  };
 }
 
-function pinnedAndRetired(all: Testing): string | undefined {
-  const { cluster, edge, isRetired } = retire(all);
-  return bootsLater(cluster, edge) ?? (isRetired ? undefined : 'the member is not retired');
+function pinnedAndRetired(sim: Simulator): string | undefined {
+  const { cluster, edge, isRetired } = retire(sim);
+  return checkLateBoot(cluster, edge) ?? (isRetired ? undefined : 'the member is not retired');
 }
 
 /** A later `--now` frees the pinned block, also once its member is retired. */
-function pinsEndedLater(all: Testing): string | undefined {
-  const { cluster, edge } = retire(all);
+function pinsEndedLater(sim: Simulator): string | undefined {
+  const { cluster, edge } = retire(sim);
   const [block] = pinsOf(edge);
   if (heirOf(cluster, block) === undefined) return 'no heir has the pinned block';
-  forgetAndWait(all, edge, true);
+  forgetAndWait(sim, edge, true);
   return cluster.violation?.message ?? (heirOf(cluster, block) && 'the block stays in hold-down');
 }
 
 /** A node pins nothing while a member is cut off, because a census may leave that member as the heir. */
-function pinnedWhileApart(all: Testing): string | undefined {
-  const { cluster, edge } = stage(all, 3);
-  const apart = at(cluster, 0);
-  for (const other of cluster.nodes) if (other !== apart) separate(cluster, apart, other);
+function pinnedWhileApart(sim: Simulator): string | undefined {
+  const { cluster, edge } = setUp(sim, 3);
+  const isolated = nodeAt(cluster, 0);
+  for (const other of cluster.nodes) if (other !== isolated) cutLink(cluster, isolated, other);
   edge.offlineBlocks = 2;
   edge.crash('crash', false);
   edge.start();
   wait(cluster, 2 * minute);
   if (edge.disk.offline?.blocks.length !== 2) return 'the node gets no second offline block';
-  const lost = [at(cluster, 1), edge];
-  for (const node of lost) all.bury(node, 'dieBeyond');
+  const lost = [nodeAt(cluster, 1), edge];
+  for (const node of lost) sim.bury(node, 'dieBeyond');
   cluster.tried.add('forgetUnsafe');
-  all.tellGiveUp(
-    apart,
+  sim.tellGiveUp(
+    isolated,
     lost.map(({ member }) => member),
   );
   wait(cluster, 5 * minute);
-  return bootsLater(cluster, edge);
+  return checkLateBoot(cluster, edge);
 }
 
 /** No node pins while an older agent is a member. */
-function pinnedBesideOlder(all: Testing): string | undefined {
-  const { cluster } = stage(all, 3, { featureLevels: [4, 5, 5] });
+function pinnedBesideOlder(sim: Simulator): string | undefined {
+  const { cluster } = setUp(sim, 3, { featureLevels: [4, 5, 5] });
   return cluster.nodes.some((node) => pinsOf(node).length > 0) ? 'a node pins a block' : undefined;
 }
 
 /** A node adds an offline block that it cannot pin, because its peer's answers are lost. It then boots alone. */
-function pinnedInPart(all: Testing): string | undefined {
-  const { cluster, edge } = stage(all, 2);
+function pinnedInPart(sim: Simulator): string | undefined {
+  const { cluster, edge } = setUp(sim, 2);
   edge.offlineBlocks = 2;
-  const take = edge.take.bind(edge);
+  const deliver = edge.take.bind(edge);
   edge.take = (input) => {
-    if (input.type !== 'message' || input.message.type !== 'pinsStored') take(input);
+    if (input.type !== 'message' || input.message.type !== 'pinsStored') deliver(input);
   };
   edge.crash('crash', false);
   edge.start();
@@ -235,9 +243,9 @@ function pinnedInPart(all: Testing): string | undefined {
 }
 
 /** One peer is off. The other runs from a copied state directory, and so does not vote. */
-function pinnedBesideCopy(all: Testing): string | undefined {
-  const { cluster, edge } = stage(all, 3);
-  const copied = at(cluster, 1);
+function pinnedBesideCopy(sim: Simulator): string | undefined {
+  const { cluster, edge } = setUp(sim, 3);
+  const copied = nodeAt(cluster, 1);
   for (const node of cluster.nodes) {
     node.crash('reboot', true);
     node.containers.reboot();
@@ -247,21 +255,21 @@ function pinnedBesideCopy(all: Testing): string | undefined {
   wait(cluster, 3 * minute);
   if (edge.state?.booted || !edge.state?.peers.get(copied.member)?.connected)
     return 'the situation does not come about: the peer votes, or is not connected';
-  const count = started(edge, 2);
+  const count = startContainers(edge, 2);
   return cluster.violation?.message ?? (count === 2 ? undefined : 'no container starts');
 }
 
 /** `--now` is refused, because the node runs. It dies later, and another node forgets it without `--now`. */
-function pinnedAfterRefusedNow(all: Testing): string | undefined {
-  const { cluster, edge } = stage(all, 5);
+function pinnedAfterRefusedNow(sim: Simulator): string | undefined {
+  const { cluster, edge } = setUp(sim, 5);
   cluster.tried.add('forget');
-  all.tellForget(at(cluster, 1), edge.member, true);
+  sim.tellForget(nodeAt(cluster, 1), edge.member, true);
   wait(cluster, 5 * minute);
-  lose(all, edge);
+  killAndForget(sim, edge);
   return cluster.violation?.message;
 }
 
-export const pinnedSites = {
+export const pinSituations = {
   pinnedInPart,
   pinnedBesideCopy,
   pinnedAfterRefusedNow,

@@ -1,30 +1,30 @@
 // Mutants of pinned blocks.
 import type { Situation } from './situations.ts';
-import { type Mutant, mutant, shownIn } from './types.ts';
+import { type Mutant, mutant, withSituation } from './types.ts';
 
-const pinning = 'cluster/supply/pinning.ts';
+const pinningFile = 'cluster/supply/pinning.ts';
 
-const one = (situation: Situation, ...parts: Parameters<typeof mutant>): Mutant =>
-  shownIn(situation, mutant(...parts));
+const situationMutant = (situation: Situation, ...parts: Parameters<typeof mutant>): Mutant =>
+  withSituation(situation, mutant(...parts));
 
 export const pins: readonly Mutant[] = [
-  one(
+  situationMutant(
     'chosenWhileCutOff',
     'rangeWithoutQuorum',
     'a chosen block is pinned before any guardian has stored the pin',
-    pinning,
+    pinningFile,
     'isGuardianQuorum(node.state, pinPoll.storedBy)',
     'true',
   ),
-  one(
+  situationMutant(
     'chosenWhileOneIsOff',
     'rangeAwaitsAll',
     'the pin of a chosen block waits for every member',
-    pinning,
+    pinningFile,
     'isGuardianQuorum(node.state, pinPoll.storedBy)',
     'false',
   ),
-  one(
+  situationMutant(
     'chosenUnderFaults',
     'rangeLosesMark',
     'a chosen block loses its mark although the program keeps it',
@@ -32,7 +32,7 @@ export const pins: readonly Mutant[] = [
     'block.prefix)) return !isYielded(turn, block);',
     'block.prefix)) return false;',
   ),
-  one(
+  situationMutant(
     'pinnedAndForgotten',
     'pinReused',
     'an heir ends the hold-down of a pinned block',
@@ -40,7 +40,7 @@ export const pins: readonly Mutant[] = [
     'member !== state.member && !except.includes(member)',
     'false',
   ),
-  one(
+  situationMutant(
     'pinnedInPair',
     'pinReusedAfterCensus',
     'the hold-down of a prefix ends although it contains a pinned block',
@@ -48,7 +48,7 @@ export const pins: readonly Mutant[] = [
     'subtract(prefixOf(prefix), pinsOfOthers(turn, pool))',
     'subtract(prefixOf(prefix), [])',
   ),
-  one(
+  situationMutant(
     'pinnedAlone',
     'pinNotOpened',
     'a start without a quorum does not open its pinned blocks',
@@ -56,7 +56,7 @@ export const pins: readonly Mutant[] = [
     'offline.pins && (hasWaited || offline.hasOpenedPins)',
     'false',
   ),
-  one(
+  situationMutant(
     'pinnedThroughHeirs',
     'pinKeepsHeir',
     'a leaving heir waits for the hold-down of a pinned block',
@@ -64,7 +64,7 @@ export const pins: readonly Mutant[] = [
     'if (state.pinnedRests.size === 0) return;',
     'return;',
   ),
-  one(
+  situationMutant(
     'pinnedAndRetired',
     'pinDroppedByCheckpoint',
     'a checkpoint drops the pins of a forgotten member',
@@ -72,7 +72,7 @@ export const pins: readonly Mutant[] = [
     'return blocks.length > 0 && !this.confirmations()',
     'return false && !this.confirmations()',
   ),
-  one(
+  situationMutant(
     'pinsEndedLater',
     'pinNeverEnds',
     'a later confirmation ends no pin',
@@ -80,23 +80,23 @@ export const pins: readonly Mutant[] = [
     'if (count > 0) intend(',
     'if (false) intend(',
   ),
-  one(
+  situationMutant(
     'pinnedWhileApart',
     'pinWithoutAll',
     'a node pins a block once one member has stored its statement',
-    pinning,
+    pinningFile,
     'poll.isComplete ||= awaitedByPins(turn).length === 0;',
     'poll.isComplete = true;',
   ),
-  one(
+  situationMutant(
     'pinnedBesideOlder',
     'pinBesideOlder',
     'a node pins blocks although an older agent would reuse them',
-    pinning,
+    pinningFile,
     'if (latest === undefined && tooOld(turn).length > 0) return;',
     '',
   ),
-  one(
+  situationMutant(
     'pinnedThroughHeirs',
     'pinWithTimer',
     'an inherited pinned block keeps a hold-down timer, for which `leave` waits',
@@ -104,7 +104,7 @@ export const pins: readonly Mutant[] = [
     '      rests.delete(key);\n',
     '',
   ),
-  one(
+  situationMutant(
     'pinnedInPart',
     'unpinnedOpened',
     'a node that has pins opens its other offline blocks too',
@@ -112,7 +112,7 @@ export const pins: readonly Mutant[] = [
     'pinned === undefined || pinned.some((each) => isSame(each, block))',
     'true',
   ),
-  one(
+  situationMutant(
     'pinnedBesideCopy',
     'pinsClosedBesidePeer',
     'a connected peer that does not vote keeps the offline blocks closed',
@@ -120,7 +120,7 @@ export const pins: readonly Mutant[] = [
     ' && isContested(turn)',
     '',
   ),
-  one(
+  situationMutant(
     'copyWithMarks',
     'rivalIgnored',
     'a start opens its offline blocks although its peers report another start',
@@ -128,7 +128,7 @@ export const pins: readonly Mutant[] = [
     ' || hasRival(turn)',
     '',
   ),
-  one(
+  situationMutant(
     'pinnedAfterRefusedNow',
     'refusedNowEndsPins',
     'a refused `--now` ends the pins when the member is forgotten later',
@@ -136,7 +136,7 @@ export const pins: readonly Mutant[] = [
     'if (isDone) noted',
     'if (true) noted',
   ),
-  one(
+  situationMutant(
     'fixedInStaticBlock',
     'staticNotOffline',
     'a static block never becomes an offline block',
@@ -144,7 +144,7 @@ export const pins: readonly Mutant[] = [
     ', ...chooseStatic(turn, marked)',
     '',
   ),
-  one(
+  situationMutant(
     'fixedInOrdinaryBlock',
     'fixedStaysOffline',
     'an empty offline block never moves for a fixed address',
@@ -152,7 +152,7 @@ export const pins: readonly Mutant[] = [
     'return first?.prefix !== block.prefix;',
     'return false;',
   ),
-  one(
+  situationMutant(
     'fixedInFirstBlock',
     'firstPinMoves',
     'a request takes the only pinned block of a node',
@@ -160,7 +160,7 @@ export const pins: readonly Mutant[] = [
     'return first?.prefix !== block.prefix;',
     'return true;',
   ),
-  one(
+  situationMutant(
     'fixedAbandoned',
     'staticStaysPinned',
     'an empty static block stays pinned',

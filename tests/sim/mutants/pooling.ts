@@ -1,21 +1,21 @@
 // Situations for mutants around pools that authorities add, change and grow.
 import type { Properties } from '@hedgerow/core/pool';
 import type { SimNode } from '@hedgerow/core/testing';
-import { at, clusterOf, minute, separate, type Testing, wait } from './stage.ts';
+import { cutLink, minute, nodeAt, type Simulator, startCluster, wait } from './stage.ts';
 
 const spare = { name: 'spare', prefix: '10.96.0.0/22', blockLength: 26, subnet: 'pool' } as const;
 
 /** Two pools with the same addresses are wanted on the two sides of a partition: one of them is added. */
-export function wantedApart(all: Testing): string | undefined {
-  const cluster = clusterOf(all, 3, 5, { spare });
-  const far = [at(cluster, 3), at(cluster, 4)] as const;
-  for (const one of far) {
-    for (const other of cluster.nodes) if (!far.includes(other)) separate(cluster, one, other);
+export function wantedApart(sim: Simulator): string | undefined {
+  const cluster = startCluster(sim, 3, 5, { spare });
+  const minority = [nodeAt(cluster, 3), nodeAt(cluster, 4)] as const;
+  for (const one of minority) {
+    for (const other of cluster.nodes) if (!minority.includes(other)) cutLink(cluster, one, other);
   }
   const requestPool = (node: SimNode, name: string): void =>
     node.take({ type: 'membership', entries: [cluster.replicas.want({ ...spare, name })] });
-  requestPool(at(cluster, 1), 'one');
-  requestPool(far[0], 'other');
+  requestPool(nodeAt(cluster, 1), 'one');
+  requestPool(minority[0], 'other');
   wait(cluster, minute);
   cluster.links.mendAll();
   wait(cluster, 3 * minute);
@@ -27,11 +27,11 @@ export function wantedApart(all: Testing): string | undefined {
 }
 
 /** A pool gets a range, a static area in it, is disabled and enabled, and is widened. Each time every node starts containers. */
-export function restricted(all: Testing): string | undefined {
+export function restricted(sim: Simulator): string | undefined {
   const pools = [
     { name: 'default', prefix: '10.96.0.0/24', blockLength: 28, subnet: 'pool' },
   ] as const;
-  const cluster = clusterOf(all, 5, 3, { pools });
+  const cluster = startCluster(sim, 5, 3, { pools });
   const steps: readonly Properties[] = [
     { range: ['10.96.0.101-10.96.0.250'] },
     { static: ['10.96.0.101-10.96.0.250'], range: ['10.96.0.20-10.96.0.250'] },
@@ -41,7 +41,7 @@ export function restricted(all: Testing): string | undefined {
   const count = (): number =>
     cluster.nodes.reduce((sum, node) => sum + node.containers.running.length, 0);
   for (const properties of steps) {
-    at(cluster, 1).take({
+    nodeAt(cluster, 1).take({
       type: 'membership',
       entries: [cluster.replicas.change('default', properties)],
     });
@@ -65,15 +65,15 @@ const spareSpace = { name: 'spare', prefix: '10.96.0.0/23', ...layout };
  * On the two sides of a partition: a growth, and a pool in the addresses that it takes. After that, a growth that is based on the
  * first prefix, and one that would swallow another pool. Only the first one is carried out, and containers fill the pool.
  */
-export function grownApart(all: Testing): string | undefined {
-  const cluster = clusterOf(all, 3, 5, { pools: [pool], spare: spareSpace });
-  const far = [at(cluster, 3), at(cluster, 4)];
-  for (const one of far) {
-    for (const other of cluster.nodes) if (!far.includes(other)) separate(cluster, one, other);
+export function grownApart(sim: Simulator): string | undefined {
+  const cluster = startCluster(sim, 3, 5, { pools: [pool], spare: spareSpace });
+  const minority = [nodeAt(cluster, 3), nodeAt(cluster, 4)];
+  for (const one of minority) {
+    for (const other of cluster.nodes) if (!minority.includes(other)) cutLink(cluster, one, other);
   }
   const requestPool = (node: number, name: string, prefix: string, grows?: string): void => {
     const entries = [cluster.replicas.want({ name, prefix, ...layout }, grows)];
-    at(cluster, node).take({ type: 'membership', entries });
+    nodeAt(cluster, node).take({ type: 'membership', entries });
     wait(cluster, minute);
   };
   requestPool(1, 'default', '10.96.0.128/25', pool.prefix);
@@ -83,16 +83,16 @@ export function grownApart(all: Testing): string | undefined {
   wait(cluster, 3 * minute);
   requestPool(2, 'beside', '10.96.1.0/24');
   requestPool(2, 'default', '10.96.0.0/23', '10.96.0.128/25');
-  for (let count = 0; count < 150; count += 1) at(cluster, count % 5).containers.add();
+  for (let count = 0; count < 150; count += 1) nodeAt(cluster, count % 5).containers.add();
   wait(cluster, minute);
   if (cluster.violation !== undefined) return cluster.violation.message;
-  const [waiting] = at(cluster, 2).replica?.pools.wanted ?? [];
+  const [waiting] = nodeAt(cluster, 2).replica?.pools.wanted ?? [];
   if (waiting !== undefined) return `the request for ${waiting.body.pool.prefix} is still accepted`;
-  const seen = cluster.nodes.map(({ replica }) =>
+  const poolViews = cluster.nodes.map(({ replica }) =>
     [...(replica?.pools.current.values() ?? [])]
       .map(({ prefix, gateway }) => [prefix, gateway])
       .join(' '),
   );
-  const isRight = seen.every((text) => text === '10.96.0.128/25,10.96.0.193 10.96.1.0/24,');
-  return isRight ? undefined : [...new Set(seen)].join(' and ');
+  const isRight = poolViews.every((text) => text === '10.96.0.128/25,10.96.0.193 10.96.1.0/24,');
+  return isRight ? undefined : [...new Set(poolViews)].join(' and ');
 }

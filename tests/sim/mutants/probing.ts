@@ -4,11 +4,11 @@ import {
   probedBlocksStayHeld,
   probedHoldDownMs,
 } from '../../../packages/node-agent/src/testing/probes.ts';
-import { notStaged } from './grantStage.ts';
-import { minute, type Testing, tuning } from './stage.ts';
+import { setupFailed } from './grantStage.ts';
+import { minute, type Simulator, tuning } from './stage.ts';
 
 /** Returns what is wrong, or nothing. */
-export function probeAnswered({ simulate, action }: Testing): string | undefined {
+export function probeAnswered({ simulate, action }: Simulator): string | undefined {
   let answers = 0;
   const events = { faults: {}, workload: {}, actions: [action(10_000, forgetRunning)] };
   const { violation } = simulate(
@@ -31,5 +31,5 @@ export function probeAnswered({ simulate, action }: Testing): string | undefined
       ],
     },
   );
-  return answers === 0 ? `${notStaged}: no probe is answered` : violation?.message;
+  return answers === 0 ? `${setupFailed}: no probe is answered` : violation?.message;
 }

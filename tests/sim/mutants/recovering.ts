@@ -1,12 +1,12 @@
 // Breakages of what others do with the register of a silent or forgotten owner, and of an owner's new start.
-import { type Mutant, mutant, shownIn } from './types.ts';
+import { type Mutant, mutant, withSituation } from './types.ts';
 
-const recovery = 'estate/recovery.ts';
+const recoveryFile = 'estate/recovery.ts';
 const sealVetoFile = 'cluster/guarding/endsHeard.ts';
-const endGrants = 'cluster/recovery/endGrants.ts';
-const adopt = 'cluster/register/adopt.ts';
+const settleGrantsFile = 'cluster/recovery/endGrants.ts';
+const adoptFile = 'cluster/register/adopt.ts';
 
-export const recovering: readonly Mutant[] = [
+export const recoveryMutants: readonly Mutant[] = [
   mutant(
     'reclaimAtOnce',
     "an owner's reserve is reclaimed before the reclaim delay",
@@ -17,23 +17,23 @@ export const recovering: readonly Mutant[] = [
   mutant(
     'reclaimCommitted',
     'open blocks of a silent owner are reclaimed like reserve',
-    recovery,
+    recoveryFile,
     ": estate.holdings.filter((each) => each.use === 'reserve');",
     ': estate.holdings;',
   ),
   mutant(
     'reclaimTwice',
     'space that one heir took stays in the estate for a second heir',
-    recovery,
+    recoveryFile,
     '    holdings: estate.holdings.filter((each) => !given.includes(each)),',
     '    holdings: estate.holdings,',
   ),
-  shownIn(
+  withSituation(
     'wronglyForgotten',
     mutant(
       'forgetUnsealed',
       'the estate of a forgotten member is not sealed',
-      recovery,
+      recoveryFile,
       "  return ok(kind === 'seal' ? { ...after, sealed: true } : after);",
       '  return ok(after);',
     ),
@@ -45,12 +45,12 @@ export const recovering: readonly Mutant[] = [
     "  if (left !== undefined && (accepted.length === 0 || !isDone)) {\n    return { kind: 'wait', reason: left };\n  }\n  return { kind: 'write', changes: [{ kind: 'acknowledged', to: member, counter }] };",
     "  const last = isDone && left === undefined ? counter : (entries.at(-1)?.counter ?? 0);\n  return { kind: 'write', changes: [{ kind: 'acknowledged', to: member, counter: last }] };",
   ),
-  shownIn(
+  withSituation(
     'acceptedThenGone',
     mutant(
       'takeBackAccepted',
       'a donor takes back a grant that a forgotten member had accepted',
-      endGrants,
+      settleGrantsFile,
       '  if (counter <= accepted) return acknowledged(turn, estate, { to, accepted }, withVotes);\n',
       '',
     ),
@@ -62,27 +62,27 @@ export const recovering: readonly Mutant[] = [
     'return record.writers.includes(giverOf(record).member);',
     'return record.writers.includes(giverOf(record).member) || (needsCertificate(record.kind) && record.writers.length > 0);',
   ),
-  shownIn(
+  withSituation(
     'blocksRest',
     mutant(
       'noRest',
       'open blocks of a forgotten member skip the hold-down',
-      recovery,
+      recoveryFile,
       "(use === 'committed' && rests) ? { ...entry, rest: true } : entry;",
       "(use === 'committed' && rests) ? { ...entry } : entry;",
     ),
   ),
-  shownIn(
+  withSituation(
     'nowAtBoth',
     mutant(
       'nowWaivesAll',
       'forget --now also lifts hold-downs that the forgotten member had inherited',
-      recovery,
+      recoveryFile,
       "use === 'resting' || (use === 'committed' && rests)",
       "use !== 'reserve' && rests",
     ),
   ),
-  shownIn(
+  withSituation(
     'cutFromOperator',
     mutant(
       'heardUnsaid',
@@ -92,7 +92,7 @@ export const recovering: readonly Mutant[] = [
       'if (to !== undefined) return answer;',
     ),
   ),
-  shownIn(
+  withSituation(
     'cutFromHeir',
     mutant(
       'heardByHeirOnly',
@@ -109,7 +109,7 @@ export const recovering: readonly Mutant[] = [
     'Math.max(restMs, leastRestMs(state))',
     '0',
   ),
-  shownIn(
+  withSituation(
     'wronglyForgotten',
     mutant(
       'keepWhatWasTaken',
@@ -137,17 +137,17 @@ export const recovering: readonly Mutant[] = [
       },
     ],
   },
-  shownIn(
+  withSituation(
     'copyTookOver',
     mutant(
       'foreignStart',
       'an agent continues after another start of its member has written to the register',
-      adopt,
+      adoptFile,
       '  if (bootNonce === state.bootNonce) return;',
       '  if (bootNonce.length > 0) return;',
     ),
   ),
-  shownIn(
+  withSituation(
     'copyBeside',
     mutant(
       'believeNewStart',
@@ -157,7 +157,7 @@ export const recovering: readonly Mutant[] = [
       'if (heard === undefined || ballot.proposer !== record.owner || record.ready) return false;',
     ),
   ),
-  shownIn(
+  withSituation(
     'twoWentBack',
     mutant(
       'neverAbstains',
@@ -167,7 +167,7 @@ export const recovering: readonly Mutant[] = [
       '      return work(rules, muted, []);',
     ),
   ),
-  shownIn(
+  withSituation(
     'censusBeforeDrop',
     mutant(
       'takeBackAfterCensus',

@@ -2,9 +2,9 @@
 import { type Mutant, mutant } from './types.ts';
 
 const handlerFile = 'register/judge.ts';
-const proposer = 'register/proposer.ts';
+const proposerFile = 'register/proposer.ts';
 const promisesFile = 'register/promises.ts';
-const decideFrom = 'register/decideFrom.ts';
+const decideFromFile = 'register/decideFrom.ts';
 
 export const registers: readonly Mutant[] = [
   mutant(
@@ -46,7 +46,7 @@ export const registers: readonly Mutant[] = [
     says: 'two starts of a proposer use the same ballots',
     patches: [
       {
-        file: proposer,
+        file: proposerFile,
         search: 'return { owner, member, bootNonce, set,',
         replace: "return { owner, member, bootNonce: 'n', set,",
       },
@@ -62,7 +62,7 @@ export const registers: readonly Mutant[] = [
   mutant(
     'countTwice',
     'a guardian that votes twice counts twice',
-    proposer,
+    proposerFile,
     'const key = guardianKey(guardian);\n  if (phase.held',
     'const key = guardianKey(guardian) + Object.keys(phase.votes).length;\n  if (phase.held',
   ),
@@ -99,7 +99,7 @@ export const registers: readonly Mutant[] = [
   mutant(
     'oneIsSure',
     'a value that one promising guardian accepted counts as decided',
-    decideFrom,
+    decideFromFile,
     'const isSure = same >= quorumOf(state.set);',
     'const isSure = same >= 1;',
   ),
@@ -133,7 +133,7 @@ export const registers: readonly Mutant[] = [
     ...mutant(
       'ownWriteUnknown',
       'an owner mistakes its own write, which others built on, for a conflict',
-      decideFrom,
+      decideFromFile,
       "if (member === owner && cell.mark === sent.mark) return 'decided';",
       '',
     ),

@@ -1,22 +1,22 @@
 // Mutants of requested addresses, and of the reclaim of single blocks.
-import { type Mutant, mutant, shownIn } from './types.ts';
+import { type Mutant, mutant, withSituation } from './types.ts';
 
-const donor = 'cluster/exchange/donor.ts';
-const certain = 'cluster/exchange/certain.ts';
-const voter = 'cluster/guarding/othersChanges.ts';
+const donorFile = 'cluster/exchange/donor.ts';
+const specificBlockFile = 'cluster/exchange/certain.ts';
+const voterFile = 'cluster/guarding/othersChanges.ts';
 
 export const requests: readonly Mutant[] = [
-  shownIn(
+  withSituation(
     'spareRequested',
     mutant(
       'spareReopened',
       'an owner closes a requested block and opens it again as its spare',
-      donor,
+      donorFile,
       'if (closes) promise(turn, to, pool, block);',
       "if (closes) shut(turn, 'spare', pool.name, block);",
     ),
   ),
-  shownIn(
+  withSituation(
     'beyondQuota',
     mutant(
       'quotaStopsRequest',
@@ -26,7 +26,7 @@ export const requests: readonly Mutant[] = [
       '',
     ),
   ),
-  shownIn(
+  withSituation(
     'keptBack',
     mutant(
       'staticUnderQuota',
@@ -36,17 +36,17 @@ export const requests: readonly Mutant[] = [
       'capacityOf(pool).usable) < 0n) return true;',
     ),
   ),
-  shownIn(
+  withSituation(
     'usedThenFree',
     mutant(
       'closedInCooldown',
       'a request that fails takes the address from its owner too',
-      certain,
+      specificBlockFile,
       '(block?.usable ?? 0) > 1',
       'true',
     ),
   ),
-  shownIn(
+  withSituation(
     'founderOff',
     mutant(
       'guardiansNotAsked',
@@ -56,7 +56,7 @@ export const requests: readonly Mutant[] = [
       'if (request.isUnanswered) return;',
     ),
   ),
-  shownIn(
+  withSituation(
     'founderOff',
     mutant(
       'ownerNotProbed',
@@ -66,7 +66,7 @@ export const requests: readonly Mutant[] = [
       "? 'probing' : 'probing';",
     ),
   ),
-  shownIn(
+  withSituation(
     'founderOff',
     mutant(
       'reclaimedBlockKept',
@@ -76,22 +76,22 @@ export const requests: readonly Mutant[] = [
       '',
     ),
   ),
-  shownIn(
+  withSituation(
     'ownerOnlyApart',
     mutant(
       'blockTakenFromReachable',
       'a guardian votes to reclaim a block from an owner that answers it',
-      voter,
+      voterFile,
       " && contactWith(turn, owner) === 'absent';",
       ';',
     ),
   ),
-  shownIn(
+  withSituation(
     'guardianOutdated',
     mutant(
       'partialReclaimUnread',
       'a block is reclaimed although a guardian cannot read that write',
-      voter,
+      voterFile,
       '>= partialReclaimLevel',
       '>= 0',
     ),

@@ -1,28 +1,28 @@
 // Mutants of ranges, the static area and disabled pools.
-import { type Mutant, mutant, shownIn } from './types.ts';
+import { type Mutant, mutant, withSituation } from './types.ts';
 
-const automatic = 'book/automatic.ts';
+const automaticFile = 'book/automatic.ts';
 
-export const restricting: readonly Mutant[] = [
+export const restrictionMutants: readonly Mutant[] = [
   mutant(
     'rangeIgnored',
     'a node allocates outside the ranges',
-    automatic,
+    automaticFile,
     '[...withoutSpans(whole, ranges), ...statics]',
     'statics',
   ),
   mutant(
     'staticAllocated',
     'a static address inside a range is allocated automatically',
-    automatic,
+    automaticFile,
     '[...withoutSpans(whole, ranges), ...statics]',
     'withoutSpans(whole, ranges)',
   ),
   mutant(
     'disabledAllocates',
     'a disabled pool still allocates',
-    automatic,
+    automaticFile,
     'if (isDisabled === true) return whole;',
     '',
   ),
-].map((each) => shownIn('restricted', each));
+].map((each) => withSituation('restricted', each));

@@ -1,9 +1,9 @@
 // Situations for mutants around what a machine finds that starts again: its disk, its run directory, and others who know more.
 import type { SimNode } from '@hedgerow/core/testing';
-import { at, clusterOf, forget, minute, separate, type Testing, wait } from './stage.ts';
+import { cutLink, forget, minute, nodeAt, type Simulator, startCluster, wait } from './stage.ts';
 
 /** Goes back to the state of so many writes ago, and starts. */
-function goBack(node: SimNode, writes: number): void {
+function rollBackAndStart(node: SimNode, writes: number): void {
   node.crash('test', false);
   node.disk.rollBack(writes);
   node.memory.forget();
@@ -11,10 +11,10 @@ function goBack(node: SimNode, writes: number): void {
 }
 
 /** A guardian restarts on a disk that knows nothing of its last start: it keeps no registers any more. */
-export function unknownStart(all: Testing): string | undefined {
-  const cluster = clusterOf(all, 4, 6);
+export function unknownStart(sim: Simulator): string | undefined {
+  const cluster = startCluster(sim, 4, 6);
   for (const fault of ['restore', 'rollback']) cluster.tried.add(fault);
-  const node = at(cluster, 2);
+  const node = nodeAt(cluster, 2);
   const length = node.disk.history.length;
   for (let times = 0; times < 2; times += 1) {
     node.crash('test', false);
@@ -24,46 +24,50 @@ export function unknownStart(all: Testing): string | undefined {
   node.crash('test', false);
   node.disk.rollBack(node.disk.history.length - length);
   node.memory.forget();
-  const had = [...node.disk.acceptors].filter(([, { accepted }]) => accepted !== undefined);
+  const seededAcceptors = [...node.disk.acceptors].filter(
+    ([, { accepted }]) => accepted !== undefined,
+  );
   node.start();
   wait(cluster, 2 * minute);
   if (!node.alarms.some(({ code }) => code === 'abstains')) {
     return 'the situation does not come about: no unknown start was found';
   }
-  const guards = had.some(([key]) => node.disk.acceptors.get(key)?.abstains === undefined);
-  return guards ? 'a store that went back in time goes on guarding' : undefined;
+  const isStillVoting = seededAcceptors.some(
+    ([key]) => node.disk.acceptors.get(key)?.abstains === undefined,
+  );
+  return isStillVoting ? 'a store that went back in time goes on guarding' : undefined;
 }
 
 /** Two members, each of which keeps its own register: one goes back to before it gave, and the other tells it so. */
-export function selfKeptWentBack(all: Testing): string | undefined {
-  const cluster = clusterOf(all, 5, 2);
+export function selfKeptWentBack(sim: Simulator): string | undefined {
+  const cluster = startCluster(sim, 5, 2);
   cluster.tried.add('rollback');
-  const [one] = cluster.nodes as [SimNode];
-  cluster.liars.add(one.member);
-  const first = one.disk.history.findIndex(({ register }) => register.estate.bootNonce !== '');
-  const back = one.disk.history.length - 1 - first;
-  if (Object.keys(one.disk.register.estate.out).length === 0) {
+  const [node] = cluster.nodes as [SimNode];
+  cluster.liars.add(node.member);
+  const first = node.disk.history.findIndex(({ register }) => register.estate.bootNonce !== '');
+  const writesToUndo = node.disk.history.length - 1 - first;
+  if (Object.keys(node.disk.register.estate.out).length === 0) {
     return 'the situation does not come about: nothing was given';
   }
-  goBack(one, back);
+  rollBackAndStart(node, writesToUndo);
   wait(cluster, 2 * minute);
-  return one.state?.quarantined
+  return node.state?.quarantined
     ? undefined
     : 'a node goes on with a register that went back in time';
 }
 
 /** A node is forgotten while its agent is down. It starts cut off, and learns of that from its own set. */
-export function endedStart(all: Testing): string | undefined {
-  const cluster = clusterOf(all, 5, 6);
-  const victim = at(cluster, 2);
-  for (const node of cluster.nodes) if (node !== victim) separate(cluster, victim, node);
+export function endedStart(sim: Simulator): string | undefined {
+  const cluster = startCluster(sim, 5, 6);
+  const victim = nodeAt(cluster, 2);
+  for (const node of cluster.nodes) if (node !== victim) cutLink(cluster, victim, node);
   wait(cluster, 5_000);
   victim.crash('test', false);
   cluster.wronglyForgotten.add(victim.member);
   forget(cluster, victim, true);
   wait(cluster, minute);
   // The set reached its disk with the last breath of a start that was killed before it did anything else.
-  victim.disk.updates = [...at(cluster, 0).disk.updates];
+  victim.disk.updates = [...nodeAt(cluster, 0).disk.updates];
   victim.disk.flushed = victim.disk.updates.length;
   victim.memory.forget();
   victim.neglect.isLeftOn = true;
@@ -78,8 +82,8 @@ export function endedStart(all: Testing): string | undefined {
 }
 
 /** The disk is full when a block is to be opened, and somebody empties the run directory then. */
-export function openedUnnoted(all: Testing): string | undefined {
-  const cluster = clusterOf(all, 6, 1);
+export function openedUnnoted(sim: Simulator): string | undefined {
+  const cluster = startCluster(sim, 6, 1);
   for (const fault of ['diskFull', 'wipeRun', 'reboot']) cluster.tried.add(fault);
   const [node] = cluster.nodes as [SimNode];
   node.crash('test', false);

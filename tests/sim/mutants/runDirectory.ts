@@ -1,8 +1,8 @@
 // Mutants of the exchange between the reducer and the run directory.
 import { type Mutant, mutant, type UnitTest } from './types.ts';
 
-const simulated = '../../../tests/sim/slowLooks.test.ts';
-const race: UnitTest = [simulated, 'opens no released block'];
+const simulatedFile = '../../../tests/sim/slowLooks.test.ts';
+const race: UnitTest = [simulatedFile, 'opens no released block'];
 
 function killedBy(test: UnitTest, ...rest: Parameters<typeof mutant>): Mutant {
   return { ...mutant(...rest), test };
@@ -26,7 +26,7 @@ export const runDirectory: readonly Mutant[] = [
     'true',
   ),
   killedBy(
-    [simulated, 'opened without a request'],
+    [simulatedFile, 'opened without a request'],
     'unlistedStaysOpen',
     'a node does not compare usage reports with its register',
     'cluster/supply/watermarks.ts',

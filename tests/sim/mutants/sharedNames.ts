@@ -1,8 +1,8 @@
 // Mutants of the agent's code between the reducer and the name log. The checkers of the main mix kill them.
 import { type Mutant, mutant } from './types.ts';
 
-const view = '../../node-agent/src/agent/runtime/nameLogView.ts';
-const replica = '../../node-agent/src/agent/runtime/sharedNames.ts';
+const viewFile = '../../node-agent/src/agent/runtime/nameLogView.ts';
+const replicaFile = '../../node-agent/src/agent/runtime/sharedNames.ts';
 
 function killedBy(test: string, ...parts: Parameters<typeof mutant>): Mutant {
   return { ...mutant(...parts), test: ['../../../tests/sim/sharedNames.slow.test.ts', test] };
@@ -13,7 +13,7 @@ export const sharedNames: readonly Mutant[] = [
     'whose volume was lost',
     'logIgnoresJoins',
     'the name log does not learn of members that join',
-    view,
+    viewFile,
     '...env.replica.members.keys(), ',
     '',
   ),
@@ -21,7 +21,7 @@ export const sharedNames: readonly Mutant[] = [
     'whose volume was lost',
     'logIgnoresForget',
     'a forgotten member stays a voter',
-    view,
+    viewFile,
     'registers.isGone(member) || ',
     '',
   ),
@@ -29,7 +29,7 @@ export const sharedNames: readonly Mutant[] = [
     'one that is revoked',
     'logIgnoresLeave',
     'a leaving member does not hand over its vote',
-    replica,
+    replicaFile,
     'this.#isLeaving = true;',
     '',
   ),
@@ -37,7 +37,7 @@ export const sharedNames: readonly Mutant[] = [
     'with full disks',
     'logIgnoresFullDisk',
     'a replica votes although its write has failed',
-    replica,
+    replicaFile,
     'if (stored.ok) {',
     'if (true) {',
   ),
@@ -45,7 +45,7 @@ export const sharedNames: readonly Mutant[] = [
     'a detected clone',
     'logRunsInDoubt',
     'a detected clone takes part in the name log',
-    replica,
+    replicaFile,
     '!this.#node.shell.state.isInDoubt',
     'true',
   ),
@@ -53,7 +53,7 @@ export const sharedNames: readonly Mutant[] = [
     'a restored voter',
     'logIgnoresMarker',
     'a replica votes although its state directory was restored',
-    view,
+    viewFile,
     'node.isCopied === true',
     'false',
   ),
@@ -61,7 +61,7 @@ export const sharedNames: readonly Mutant[] = [
     '4 voters shrink to two',
     'logDoubtsOldLoss',
     'the table becomes unverified because of a member that was lost long before a voter',
-    view,
+    viewFile,
     'return guardians.filter(isRemovedUnsealed)',
     'return known.filter(isRemovedUnsealed)',
   ),

@@ -1,7 +1,7 @@
 // Mutants of the rule by which an owner's queued writes share one disk write on a guardian.
 import { type Mutant, mutant } from './types.ts';
 
-const acceptor = 'register/acceptor.ts';
+const acceptorFile = 'register/acceptor.ts';
 
 function killedBy(test: string, one: Mutant): Mutant {
   return { ...one, test: ['register/acceptor.test.ts', test] };
@@ -13,7 +13,7 @@ export const sharedWrites: readonly Mutant[] = [
     mutant(
       'sharedWriteStoresFirst',
       'a guardian votes for the last queued write, but stores the first',
-      acceptor,
+      acceptorFile,
       'judgement = later;',
       'judgement = { ...later, record: judgement.record };',
     ),
@@ -23,7 +23,7 @@ export const sharedWrites: readonly Mutant[] = [
     mutant(
       'refusedWriteSupersedes',
       'a refused write takes the place of the vote before it',
-      acceptor,
+      acceptorFile,
       "if (later.answer?.type !== 'accepted') break;",
       '',
     ),
@@ -33,7 +33,7 @@ export const sharedWrites: readonly Mutant[] = [
     mutant(
       'otherStartSupersedes',
       'the writes of two starts of an owner share one vote',
-      acceptor,
+      acceptorFile,
       ' || writingStart(next) !== start',
       '',
     ),

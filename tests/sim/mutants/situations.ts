@@ -1,13 +1,13 @@
 // Situations for mutants that random runs do not detect, such as a clone beside its original, a mistaken operator, or
 // two rolled-back disks. Each returns what is wrong, or nothing.
 import type { SimNode } from '@hedgerow/core/testing';
-import { bursting } from './bursting.ts';
-import { catchingUp } from './catchingUp.ts';
+import { burstSituations } from './bursting.ts';
+import { catchUpSituations } from './catchingUp.ts';
 import { chosenBlocks } from './chosenBlocks.ts';
-import { copying } from './copying.ts';
+import { copySituations } from './copying.ts';
 import { cordonedGoInTurn, firstSuccessorDies, taintedBesideCordoned } from './cordoning.ts';
 import { deadEnds } from './deadEnds.ts';
-import { deciding } from './deciding.ts';
+import { votingSituations } from './deciding.ts';
 import {
   cordoned,
   deletedWhileRunning,
@@ -16,52 +16,52 @@ import {
   scaledToOne,
   successorDies,
 } from './draining.ts';
-import { edgeSites } from './edgeSites.ts';
+import { offlineSituations } from './edgeSites.ts';
 import { fixedAddresses } from './fixedAddresses.ts';
-import { following } from './following.ts';
+import { stickyNameSituations } from './following.ts';
 import { cutFromHeir, cutFromOperator, nowAtBoth } from './forgetting.ts';
 import { forgottenStop } from './forgottenStop.ts';
-import { fragments } from './fragments.ts';
+import { fragmentSituations } from './fragments.ts';
 import { fencedFirst, givenBackAfterReclaim } from './givenBack.ts';
 import { gossipBurst } from './gossipBurst.ts';
-import { handingOver } from './handingOver.ts';
+import { handoverSituations } from './handingOver.ts';
 import { holdDowns } from './holdDowns.ts';
 import { acrossCheckpoints } from './keptByBase.ts';
 import { censusBeforeDrop } from './lateCensus.ts';
 import { lateGrants } from './lateGrants.ts';
-import { leaves } from './leaves.ts';
+import { leaveSituations } from './leaves.ts';
 import { lostMessages } from './lostMessages.ts';
-import { migrating } from './migrating.ts';
+import { migrationSituations } from './migrating.ts';
 import { nearLimits } from './nearLimits.ts';
-import { outdated } from './outdated.ts';
+import { outdatedSituations } from './outdated.ts';
 import { owedToRetired } from './owedToRetired.ts';
-import { pinnedSites } from './pinnedSites.ts';
+import { pinSituations } from './pinnedSites.ts';
 import { grownApart, restricted, wantedApart } from './pooling.ts';
 import { probeAnswered } from './probing.ts';
-import { replacing } from './replacing.ts';
-import { requesting } from './requesting.ts';
+import { replacementSituations } from './replacing.ts';
+import { requestSituations } from './requesting.ts';
 import { endedStart, openedUnnoted, selfKeptWentBack, unknownStart } from './returning.ts';
 import { gaveWay } from './ruled.ts';
 import {
-  at,
-  clusterOf,
+  cutLink,
   forget,
   loseCloneReports,
   minute,
-  separate,
-  type Testing,
+  nodeAt,
+  type Simulator,
+  startCluster,
   wait,
 } from './stage.ts';
-import { starving } from './starving.ts';
+import { starvationSituations } from './starving.ts';
 import { thirdHost } from './thirdHost.ts';
 import { acceptedThenGone, droppedUntold } from './untold.ts';
 import { rezoned } from './zoning.ts';
 
 /** A node without containers is forgotten by mistake. It must not allocate once it has learned of that. */
-function wronglyForgotten(all: Testing): string | undefined {
-  const cluster = clusterOf(all, 5, 6);
-  const victim = at(cluster, 2);
-  for (const node of cluster.nodes) if (node !== victim) separate(cluster, victim, node);
+function wronglyForgotten(sim: Simulator): string | undefined {
+  const cluster = startCluster(sim, 5, 6);
+  const victim = nodeAt(cluster, 2);
+  for (const node of cluster.nodes) if (node !== victim) cutLink(cluster, victim, node);
   wait(cluster, 5_000);
   forget(cluster, victim, true);
   wait(cluster, minute);
@@ -73,29 +73,29 @@ function wronglyForgotten(all: Testing): string | undefined {
 }
 
 /** A forgotten member's open blocks stay in hold-down at its heir for the required time. */
-function blocksRest(all: Testing): string | undefined {
-  const cluster = clusterOf(all, 6, 6);
-  const dead = at(cluster, 3);
+function blocksRest(sim: Simulator): string | undefined {
+  const cluster = startCluster(sim, 6, 6);
+  const dead = nodeAt(cluster, 3);
   const { holdings } = dead.disk.register.estate;
   const committed = holdings.filter(({ use }) => use === 'committed');
   if (committed.length === 0) return 'the situation does not come about: nothing is committed';
-  all.bury(dead, 'die');
+  sim.bury(dead, 'die');
   wait(cluster, 5_000);
   forget(cluster, dead, false);
   wait(cluster, 2 * minute);
-  const heirHoldings = at(cluster, 0).disk.register.estate.holdings;
-  const early = committed.find(({ pool, prefix }) => {
+  const heirHoldings = nodeAt(cluster, 0).disk.register.estate.holdings;
+  const notHeldDown = committed.find(({ pool, prefix }) => {
     return !heirHoldings.some(
       (each) => each.pool === pool && each.prefix === prefix && each.use === 'resting',
     );
   });
-  return early && `${early.prefix} of a forgotten member does not rest at its heir`;
+  return notHeldDown && `${notHeldDown.prefix} of a forgotten member does not rest at its heir`;
 }
 
 /** Guardians ignore a copy of a running machine while they are in contact with the original. */
-function copyBeside(all: Testing): string | undefined {
-  const cluster = clusterOf(all, 7, 6);
-  const first = at(cluster, 1);
+function copyBeside(sim: Simulator): string | undefined {
+  const cluster = startCluster(sim, 7, 6);
+  const first = nodeAt(cluster, 1);
   const copy = cluster.place(first.signer, first.disk.copy());
   cluster.liars.add(first.member);
   loseCloneReports(first);
@@ -107,13 +107,13 @@ function copyBeside(all: Testing): string | undefined {
 }
 
 /** A copy takes over while the machine stands still: it must stop when it goes on. */
-function copyTookOver(all: Testing): string | undefined {
-  const cluster = clusterOf(all, 7, 6);
-  const first = at(cluster, 1);
+function copyTookOver(sim: Simulator): string | undefined {
+  const cluster = startCluster(sim, 7, 6);
+  const first = nodeAt(cluster, 1);
   const copy = cluster.place(first.signer, first.disk.copy());
   cluster.liars.add(first.member);
   cluster.tried.add('clone');
-  for (const node of cluster.nodes) if (node !== first) separate(cluster, first, node);
+  for (const node of cluster.nodes) if (node !== first) cutLink(cluster, first, node);
   wait(cluster, minute);
   copy.start();
   wait(cluster, 3 * minute);
@@ -134,9 +134,9 @@ function versionAt({ disk, cluster }: SimNode, owner: SimNode): number {
 }
 
 /** Two of four guardians notice that they were rolled back, and stop voting. */
-function twoWentBack(all: Testing): string | undefined {
-  const cluster = clusterOf(all, 3, 8);
-  const owner = at(cluster, 0);
+function twoWentBack(sim: Simulator): string | undefined {
+  const cluster = startCluster(sim, 3, 8);
+  const owner = nodeAt(cluster, 0);
   const [set] = cluster.registers.setsOf(owner.member);
   const guardians = (set?.members ?? []).flatMap(({ member }) => cluster.nodesOf(member));
   const [late, upToDate, ...others] = guardians as [SimNode, SimNode, ...SimNode[]];
@@ -170,17 +170,17 @@ function twoWentBack(all: Testing): string | undefined {
 }
 
 /** One of the next guardians cannot store, and then another fails. No register may have moved to them meanwhile. */
-function oneIsNotReady(all: Testing): string | undefined {
-  const cluster = clusterOf(all, 8, 2);
+function oneIsNotReady(sim: Simulator): string | undefined {
+  const cluster = startCluster(sim, 8, 2);
   const late = cluster.addNode();
   late.start();
   cluster.tried.add('diskFull');
-  const owner = at(cluster, 0);
+  const owner = nodeAt(cluster, 0);
   for (let ms = 0; ms < minute && !owner.replica?.members.has(late.member); ms += 1)
     wait(cluster, 1);
   late.disk.isFull = true;
   wait(cluster, 2 * minute);
-  at(cluster, 1).crash('test', false);
+  nodeAt(cluster, 1).crash('test', false);
   late.disk.isFull = false;
   wait(cluster, minute);
   const before = owner.disk.register.ballot.counter;
@@ -192,10 +192,10 @@ function oneIsNotReady(all: Testing): string | undefined {
 
 /** By name. Where the original plays, nothing is wrong: a test sees to that. */
 export const situations = {
-  ...starving,
-  ...requesting,
-  ...bursting,
-  ...copying,
+  ...starvationSituations,
+  ...requestSituations,
+  ...burstSituations,
+  ...copySituations,
   wronglyForgotten,
   cutFromOperator,
   cutFromHeir,
@@ -229,27 +229,27 @@ export const situations = {
   grownApart,
   gaveWay,
   gossipBurst,
-  ...migrating,
+  ...migrationSituations,
   ...deadEnds,
-  ...leaves,
+  ...leaveSituations,
   censusBeforeDrop,
-  ...edgeSites,
-  ...pinnedSites,
+  ...offlineSituations,
+  ...pinSituations,
   ...chosenBlocks,
   ...fixedAddresses,
   ...holdDowns,
   probeAnswered,
-  ...following,
-  ...handingOver,
-  ...replacing,
+  ...stickyNameSituations,
+  ...handoverSituations,
+  ...replacementSituations,
   ...lateGrants,
   ...owedToRetired,
-  ...outdated,
-  ...fragments,
+  ...outdatedSituations,
+  ...fragmentSituations,
   ...lostMessages,
   ...nearLimits,
-  ...deciding,
-  ...catchingUp,
+  ...votingSituations,
+  ...catchUpSituations,
   ...acrossCheckpoints,
   ...thirdHost,
 };

@@ -5,7 +5,7 @@ import type * as testing from '@hedgerow/core/testing';
 import type { Cluster, ClusterOptions, SimNode, World } from '@hedgerow/core/testing';
 
 /** The simulator, as it is or with a mutant in it. */
-export type Testing = typeof testing;
+export type Simulator = typeof testing;
 
 /** In virtual milliseconds. */
 export const minute = 60_000;
@@ -18,11 +18,11 @@ export const tuning = {
 };
 
 /** A cluster that has shared its space and given its registers to guardians. */
-export function clusterOf(
-  { allCheckers, Cluster }: Testing,
+export function startCluster(
+  { allCheckers, Cluster }: Simulator,
   seed: number,
   size: number,
-  more: Pick<
+  overrides: Pick<
     ClusterOptions,
     | 'spare'
     | 'offlineBlocks'
@@ -36,14 +36,14 @@ export function clusterOf(
     | 'countsWaiters'
   > = {},
 ): Cluster {
-  const options = { checkers: allCheckers, tuning, tolerated: ['L1'], ...more };
+  const options = { checkers: allCheckers, tuning, tolerated: ['L1'], ...overrides };
   const cluster = new Cluster(seed, size, options);
   cluster.runUntil(5 * minute);
   return cluster;
 }
 
 /** A node by its number. */
-export function at({ nodes }: Cluster, index: number): SimNode {
+export function nodeAt({ nodes }: Cluster, index: number): SimNode {
   return nodes[index] as SimNode;
 }
 
@@ -58,7 +58,7 @@ export function wait(cluster: World, ms: number): void {
 }
 
 /** Cuts the link between two nodes; both notice. */
-export function separate({ links }: World, one: SimNode, other: SimNode): void {
+export function cutLink({ links }: World, one: SimNode, other: SimNode): void {
   links.cut(one, other);
   links.cut(other, one);
   links.disconnect(one, other);
@@ -66,14 +66,14 @@ export function separate({ links }: World, one: SimNode, other: SimNode): void {
 
 /** An operator says on the first node that a member is gone. */
 export function forget(cluster: Cluster, target: SimNode, now: boolean): void {
-  at(cluster, 0).take({ type: 'forget', member: target.member, now });
+  nodeAt(cluster, 0).take({ type: 'forget', member: target.member, now });
   cluster.tried.add('forget');
 }
 
 /** Loses every report of a clone on its way to this node, which therefore disowns none. */
 export function loseCloneReports(node: SimNode): void {
-  const take = node.take.bind(node);
+  const deliver = node.take.bind(node);
   node.take = (input) => {
-    if (input.type !== 'message' || input.message.type !== 'heartbeatReply') take(input);
+    if (input.type !== 'message' || input.message.type !== 'heartbeatReply') deliver(input);
   };
 }

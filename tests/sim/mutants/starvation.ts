@@ -2,7 +2,7 @@
 import type { Situation } from './situations.ts';
 import type { Mutant } from './types.ts';
 
-const one = (
+const situationMutant = (
   situation: Situation,
   name: string,
   says: string,
@@ -17,7 +17,7 @@ const one = (
 });
 
 export const starvation: readonly Mutant[] = [
-  one(
+  situationMutant(
     'fewBlocks',
     'idleNotOffered',
     'a node offers no open block to a waiting container',
@@ -25,7 +25,7 @@ export const starvation: readonly Mutant[] = [
     'idle: idle.slice(0, maxOffers),',
     'idle: [],',
   ),
-  one(
+  situationMutant(
     'fewBlocks',
     'strandedIsFull',
     'a pool with stranded addresses is called full',
@@ -33,7 +33,7 @@ export const starvation: readonly Mutant[] = [
     'if (members.length > 0) return',
     'if (members.length < 0) return',
   ),
-  one(
+  situationMutant(
     'fewBlocks',
     'unreadyWithoutBlock',
     'a node without a block of a small pool is not ready',
@@ -41,7 +41,7 @@ export const starvation: readonly Mutant[] = [
     '  onDemandDue(turn, pool);',
     '',
   ),
-  one(
+  situationMutant(
     'lanSlice',
     'smallPoolHoarded',
     'nodes keep the usual spares of a small pool',
@@ -49,7 +49,7 @@ export const starvation: readonly Mutant[] = [
     'Math.min(spares, tuning.lowFree)',
     'tuning.lowFree',
   ),
-  one(
+  situationMutant(
     'lanSlice',
     'cooldownOffered',
     'a block in cooldown is offered',
@@ -57,7 +57,7 @@ export const starvation: readonly Mutant[] = [
     "if (cooldownMs > 0) return 'cooling';",
     '',
   ),
-  one(
+  situationMutant(
     'allOnOne',
     'quotaStarves',
     'the default quota keeps one node from using a whole small pool',
@@ -65,7 +65,7 @@ export const starvation: readonly Mutant[] = [
     'oneNodePool = 1024',
     'oneNodePool = 0',
   ),
-  one(
+  situationMutant(
     'allOnOne',
     'oneBlockAtATime',
     'a burst of containers gets one block at a time',
@@ -73,7 +73,7 @@ export const starvation: readonly Mutant[] = [
     'Math.min(most, taken)',
     'Math.min(most, taken, 1)',
   ),
-  one(
+  situationMutant(
     'allOnOne',
     'waitingAtFullCost',
     'the rate limit stops a burst of single-address grants',
@@ -81,7 +81,7 @@ export const starvation: readonly Mutant[] = [
     'waitingCost = 1 / 4',
     'waitingCost = 1',
   ),
-  one(
+  situationMutant(
     'lastCutOff',
     'fullWithoutAllOwners',
     'a pool is called full although an owner did not answer',
@@ -89,7 +89,7 @@ export const starvation: readonly Mutant[] = [
     'if (missing.length > 0) return',
     'if (missing.length < 0) return',
   ),
-  one(
+  situationMutant(
     'narrowNetwork',
     'surveyIgnoresNetwork',
     "owners offer blocks that the container's network excludes",
@@ -97,7 +97,7 @@ export const starvation: readonly Mutant[] = [
     'stockOf(turn, pool, excluded.map(prefixOf), seen)',
     'stockOf(turn, pool, [], [])',
   ),
-  one(
+  situationMutant(
     'offlineStays',
     'offlineCalledFull',
     'free addresses in offline blocks are not reported',
@@ -105,7 +105,7 @@ export const starvation: readonly Mutant[] = [
     'stranded + held > 0',
     'stranded > 0',
   ),
-  one(
+  situationMutant(
     'worthless',
     'worthlessOpened',
     'blocks outside the ranges are opened',

@@ -1,8 +1,8 @@
 // Situations in which a third host joins while one of two is off, and in which a node cannot accept space.
 import type { Cluster, SimNode } from '@hedgerow/core/testing';
-import { afterAdvice, kill } from './deadEnds.ts';
-import { estateOf, lose, move, notStaged } from './grantStage.ts';
-import { at, minute, separate, type Testing, tuning, wait } from './stage.ts';
+import { checkAfterAdvice, kill } from './deadEnds.ts';
+import { dropInputs, estateOf, grantBlock, setupFailed } from './grantStage.ts';
+import { cutLink, minute, nodeAt, type Simulator, tuning, wait } from './stage.ts';
 
 interface Hosts {
   readonly cluster: Cluster;
@@ -11,7 +11,7 @@ interface Hosts {
   readonly third: SimNode;
 }
 
-function pairOf({ Cluster, allCheckers }: Testing): Cluster {
+function startPair({ Cluster, allCheckers }: Simulator): Cluster {
   const cluster = new Cluster(11, 2, { checkers: allCheckers, tuning });
   wait(cluster, minute);
   return cluster;
@@ -30,7 +30,7 @@ function join(cluster: Cluster): SimNode {
 }
 
 /** Each node must start one more container. */
-function unserved(cluster: Cluster, nodes: readonly SimNode[]): string | undefined {
+function checkContainersStart(cluster: Cluster, nodes: readonly SimNode[]): string | undefined {
   const before = nodes.map(({ containers }) => containers.running.length);
   for (const { containers } of nodes) containers.add();
   wait(cluster, 5_000);
@@ -39,55 +39,61 @@ function unserved(cluster: Cluster, nodes: readonly SimNode[]): string | undefin
 }
 
 /** The recipient must accept one more block. Its first grant proves nothing, because that can arrive before it knows three members. */
-function unaccepted(cluster: Cluster, donor: SimNode, recipient: SimNode): string | undefined {
-  const { counter } = move(cluster, donor, recipient);
+function checkGrantAccepted(
+  cluster: Cluster,
+  donor: SimNode,
+  recipient: SimNode,
+): string | undefined {
+  const { counter } = grantBlock(cluster, donor, recipient);
   const isAccepted = estateOf(recipient).in[donor.member] === counter;
   return isAccepted ? undefined : `${recipient.name} accepts no more space`;
 }
 
-function unguarded(nodes: readonly SimNode[]): string | undefined {
+function checkHasGuardians(nodes: readonly SimNode[]): string | undefined {
   const alone = nodes.find((node) => estateOf(node).guardians.members.length < 3);
   return alone && `${alone.name} has no guardians`;
 }
 
 /** Plays `next` once the third host runs a container. `offIndex` selects the host that is off. */
-function afterJoin(next: (hosts: Hosts, all: Testing) => string | undefined, offIndex = 1) {
-  return (all: Testing): string | undefined => {
-    const cluster = pairOf(all);
-    const [off, survivor] = [at(cluster, offIndex), at(cluster, 1 - offIndex)];
+function afterJoin(next: (hosts: Hosts, sim: Simulator) => string | undefined, offIndex = 1) {
+  return (sim: Simulator): string | undefined => {
+    const cluster = startPair(sim);
+    const [off, survivor] = [nodeAt(cluster, offIndex), nodeAt(cluster, 1 - offIndex)];
     powerOff(off);
     wait(cluster, 10_000);
     const third = join(cluster);
-    const problem = unaccepted(cluster, survivor, third) ?? unserved(cluster, [survivor, third]);
-    return problem ?? next({ cluster, survivor, off, third }, all);
+    const problem =
+      checkGrantAccepted(cluster, survivor, third) ??
+      checkContainersStart(cluster, [survivor, third]);
+    return problem ?? next({ cluster, survivor, off, third }, sim);
   };
 }
 
-function forgetOff({ cluster, off }: Hosts, all: Testing): string | undefined {
-  kill(all, [off]);
-  return afterAdvice(all, cluster);
+function forgetStoppedHost({ cluster, off }: Hosts, sim: Simulator): string | undefined {
+  kill(sim, [off]);
+  return checkAfterAdvice(sim, cluster);
 }
 
-function offReturns({ cluster, off }: Hosts): string | undefined {
+function stoppedHostReturns({ cluster, off }: Hosts): string | undefined {
   off.start();
   wait(cluster, minute);
-  return unserved(cluster, cluster.nodes) ?? unguarded(cluster.nodes);
+  return checkContainersStart(cluster, cluster.nodes) ?? checkHasGuardians(cluster.nodes);
 }
 
-function thirdDies({ cluster, survivor, off, third }: Hosts, all: Testing): string | undefined {
-  kill(all, [off, third]);
-  return unaccepted(cluster, survivor, join(cluster)) ?? afterAdvice(all, cluster);
+function thirdDies({ cluster, survivor, off, third }: Hosts, sim: Simulator): string | undefined {
+  kill(sim, [off, third]);
+  return checkGrantAccepted(cluster, survivor, join(cluster)) ?? checkAfterAdvice(sim, cluster);
 }
 
 function fourthJoins({ cluster, survivor, third }: Hosts): string | undefined {
   const running = [survivor, third, join(cluster)];
-  return unserved(cluster, running) ?? unguarded(running);
+  return checkContainersStart(cluster, running) ?? checkHasGuardians(running);
 }
 
 /** The third host grants a block, and restarts with a disk that still lists it. */
 function thirdRollsBack({ cluster, survivor, third }: Hosts): string | undefined {
   const writes = third.disk.history.length;
-  move(cluster, third, survivor);
+  grantBlock(cluster, third, survivor);
   cluster.tried.add('rollback');
   cluster.liars.add(third.member);
   third.crash('rollback', false);
@@ -99,50 +105,50 @@ function thirdRollsBack({ cluster, survivor, third }: Hosts): string | undefined
 }
 
 /** The host that was off has never heard of the third, whose only donor dies. The census must leave the third's space alone. */
-function survivorDies({ cluster, survivor, off }: Hosts, all: Testing): string | undefined {
-  kill(all, [survivor]);
+function survivorDies({ cluster, survivor, off }: Hosts, sim: Simulator): string | undefined {
+  kill(sim, [survivor]);
   off.start();
   wait(cluster, minute);
-  return afterAdvice(all, cluster);
+  return checkAfterAdvice(sim, cluster);
 }
 
 /** Power fails everywhere, and the hosts boot in each order. Any two must serve containers. */
-function powerCutsOfThree(all: Testing): string | undefined {
+function powerCutsOfThree(sim: Simulator): string | undefined {
   for (const order of ['012', '021', '102', '120', '201', '210']) {
     const problem = afterJoin(({ cluster, survivor, third }) => {
       for (const node of [survivor, third]) powerOff(node);
       const running: SimNode[] = [];
-      for (const node of [...order].map((index) => at(cluster, Number(index)))) {
+      for (const node of [...order].map((index) => nodeAt(cluster, Number(index)))) {
         node.start();
         running.push(node);
         wait(cluster, 40_000);
-        const failure = running.length > 1 ? unserved(cluster, running) : undefined;
+        const failure = running.length > 1 ? checkContainersStart(cluster, running) : undefined;
         if (failure !== undefined) return failure;
       }
-      return unguarded(running);
-    })(all);
+      return checkHasGuardians(running);
+    })(sim);
     if (problem !== undefined) return `in the order ${order}, ${problem}`;
   }
   return undefined;
 }
 
 /** Two spokes reach a hub, but not each other. */
-function spokesOfHub(all: Testing): string | undefined {
-  const cluster = pairOf(all);
-  const [hub, spoke, third] = [at(cluster, 0), at(cluster, 1), cluster.addNode()];
-  separate(cluster, spoke, third);
+function spokesOfHub(sim: Simulator): string | undefined {
+  const cluster = startPair(sim);
+  const [hub, spoke, third] = [nodeAt(cluster, 0), nodeAt(cluster, 1), cluster.addNode()];
+  cutLink(cluster, spoke, third);
   third.start();
   wait(cluster, 20_000);
-  return unaccepted(cluster, hub, spoke) ?? unserved(cluster, cluster.nodes);
+  return checkGrantAccepted(cluster, hub, spoke) ?? checkContainersStart(cluster, cluster.nodes);
 }
 
 /** A member keeps requesting blocks and accepts none, as an agent of 0.2.1 does while it has no guardians. */
-function requesterNeverAccepts(all: Testing): string | undefined {
-  const cluster = pairOf(all);
-  const [donor, requester] = [at(cluster, 0), at(cluster, 1)];
+function requesterNeverAccepts(sim: Simulator): string | undefined {
+  const cluster = startPair(sim);
+  const [donor, requester] = [nodeAt(cluster, 0), nodeAt(cluster, 1)];
   const { name: pool = '', blockLength: length = 0 } = cluster.genesis.pools[0] ?? {};
   const inCounter = estateOf(requester).in[donor.member] ?? 0;
-  lose(requester, (input) => input.type === 'message' && input.message.type === 'grant');
+  dropInputs(requester, (input) => input.type === 'message' && input.message.type === 'grant');
   cluster.healedAtMs = cluster.nowMs;
   for (let count = 0; count < 6; count += 1) {
     const reserve = estateOf(donor).holdings.find(({ use }) => use === 'reserve');
@@ -151,14 +157,14 @@ function requesterNeverAccepts(all: Testing): string | undefined {
     donor.take({ type: 'message', from: requester.member, message });
     wait(cluster, 15_000);
   }
-  return estateOf(donor).outbox.length === 0 ? notStaged : cluster.violation?.message;
+  return estateOf(donor).outbox.length === 0 ? setupFailed : cluster.violation?.message;
 }
 
 /** The situations by name. */
 export const thirdHost = {
-  secondHostReplaced: afterJoin(forgetOff),
-  founderReplaced: afterJoin(forgetOff, 0),
-  secondHostReturns: afterJoin(offReturns),
+  secondHostReplaced: afterJoin(forgetStoppedHost),
+  founderReplaced: afterJoin(forgetStoppedHost, 0),
+  secondHostReturns: afterJoin(stoppedHostReturns),
   thirdHostDies: afterJoin(thirdDies),
   thirdHostRollsBack: afterJoin(thirdRollsBack),
   fourthHostJoins: afterJoin(fourthJoins),

@@ -39,6 +39,6 @@ export function mutant(
 }
 
 /** A mutant with one patch that shows in a situation. */
-export function shownIn(situation: Situation, one: Mutant): Mutant {
-  return { ...one, situation };
+export function withSituation(situation: Situation, base: Mutant): Mutant {
+  return { ...base, situation };
 }

@@ -1,8 +1,8 @@
 // Mutants of the rules for nodes that have no guardians, or that cannot accept space.
-import { type Mutant, mutant, shownIn } from './types.ts';
+import { type Mutant, mutant, withSituation } from './types.ts';
 
-export const unguarded: readonly Mutant[] = [
-  shownIn(
+export const unguardedMutants: readonly Mutant[] = [
+  withSituation(
     'secondHostReplaced',
     mutant(
       'awaitsGuardiansForever',
@@ -12,7 +12,7 @@ export const unguarded: readonly Mutant[] = [
       'return',
     ),
   ),
-  shownIn(
+  withSituation(
     'requesterNeverAccepts',
     mutant(
       'grantsToStalledRequester',

@@ -13,7 +13,7 @@ const vitest = fileURLToPath(new URL('vitest.mjs', import.meta.resolve('vitest/p
 const timeoutMs = 240_000;
 
 /** The failure message of the test under the mutant, or undefined if the mutant survives. */
-export async function failureUnder(
+export async function testMutant(
   mutant: Mutant,
   [file, name]: UnitTest,
 ): Promise<string | undefined> {
@@ -22,10 +22,10 @@ export async function failureUnder(
     writeFileSync(join(folder, 'original.test.mjs'), await bundle(file, undefined));
     writeFileSync(join(folder, 'mutant.test.mjs'), await bundle(file, mutant));
     const report = runVitest(folder, name);
-    const failure = failureIn(report, 'original.test.mjs', name);
+    const failure = failureMessage(report, 'original.test.mjs', name);
     if (failure !== undefined)
       throw new Error(`"${name}" fails on the unchanged source: ${failure}`);
-    return failureIn(report, 'mutant.test.mjs', name);
+    return failureMessage(report, 'mutant.test.mjs', name);
   } finally {
     rmSync(folder, { recursive: true, force: true });
   }
@@ -55,7 +55,7 @@ function runVitest(folder: string, name: string): JsonTestResults {
   return JSON.parse(readFileSync(outputFile, 'utf8'));
 }
 
-function failureIn(
+function failureMessage(
   { testResults }: JsonTestResults,
   file: string,
   name: string,

@@ -1,16 +1,16 @@
 // Situations in which a recipient accepts a grant, and dies before it reports that.
 import type { Cluster, SimNode } from '@hedgerow/core/testing';
-import { at, clusterOf, forget, minute, type Testing, wait } from './stage.ts';
+import { forget, minute, nodeAt, type Simulator, startCluster, wait } from './stage.ts';
 
 /** A grant whose acceptance the recipient's guardians have decided, and no other member knows of. */
-interface Untold {
+interface UnpublishedGrant {
   readonly taker: SimNode;
   readonly donor: SimNode;
 }
 
 /** Lets a node accept a grant, and drops its messages to the donor. Undefined if no member grants. */
-function acceptUntold(cluster: Cluster): Untold | undefined {
-  const recipient = at(cluster, 2);
+function acceptWithoutAck(cluster: Cluster): UnpublishedGrant | undefined {
+  const recipient = nodeAt(cluster, 2);
   const findDonor = () =>
     cluster.nodes
       .filter((node) => node !== recipient && node.index > 0)
@@ -39,12 +39,12 @@ function acceptUntold(cluster: Cluster): Untold | undefined {
 }
 
 /** A recipient accepts a grant, and dies together with the donor. Only one of their heirs gets the space. */
-export function acceptedThenGone(all: Testing): string | undefined {
-  const cluster = clusterOf(all, 1, 7);
-  const untold = acceptUntold(cluster);
-  if (untold === undefined) return 'the situation does not come about: nobody gives';
-  const { taker, donor } = untold;
-  for (const node of [taker, donor]) all.bury(node, 'die');
+export function acceptedThenGone(sim: Simulator): string | undefined {
+  const cluster = startCluster(sim, 1, 7);
+  const grant = acceptWithoutAck(cluster);
+  if (grant === undefined) return 'the situation does not come about: nobody gives';
+  const { taker, donor } = grant;
+  for (const node of [taker, donor]) sim.bury(node, 'die');
   wait(cluster, 5_000);
   forget(cluster, taker, true);
   forget(cluster, donor, true);
@@ -56,27 +56,27 @@ export function acceptedThenGone(all: Testing): string | undefined {
  * A recipient accepts a grant and dies. The donor, whose disk is full, reads that in the recipient's register. It is
  * killed if it drops the grant, whose record it could not store.
  */
-export function droppedUntold(all: Testing): string | undefined {
-  const cluster = clusterOf(all, 1, 7);
-  const untold = acceptUntold(cluster);
-  if (untold === undefined) return 'the situation does not come about: nobody gives';
-  const { taker, donor } = untold;
-  all.bury(taker, 'die');
-  const waiting = (): boolean =>
+export function droppedUntold(sim: Simulator): string | undefined {
+  const cluster = startCluster(sim, 1, 7);
+  const grant = acceptWithoutAck(cluster);
+  if (grant === undefined) return 'the situation does not come about: nobody gives';
+  const { taker, donor } = grant;
+  sim.bury(taker, 'die');
+  const isInOutbox = (): boolean =>
     cluster.registers
       .of(donor.member)
       .some(({ outbox }) => outbox.some(({ to }) => to === taker.member));
-  if (!waiting()) return 'the situation does not come about: nothing is on its way';
+  if (!isInOutbox()) return 'the situation does not come about: nothing is on its way';
   cluster.tried.add('diskFull');
   donor.disk.isFull = true;
-  for (let ms = 0; ms < 20 * minute && waiting(); ms += 1) wait(cluster, 1);
+  for (let ms = 0; ms < 20 * minute && isInOutbox(); ms += 1) wait(cluster, 1);
   donor.disk.isFull = false;
   donor.crash('test', true);
   wait(cluster, 5_000);
   donor.start();
   // Long enough to find the recipient silent once more.
   wait(cluster, 40 * minute);
-  const { view } = at(cluster, 0).replica ?? {};
+  const { view } = nodeAt(cluster, 0).replica ?? {};
   const [{ holdings, outbox } = { holdings: [], outbox: [] }] = cluster.registers.of(taker.member);
   const pieces = [...holdings, ...outbox.map(({ record }) => record.body)];
   const lost = pieces.find(({ pool, prefix }) => {

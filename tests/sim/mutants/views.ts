@@ -1,20 +1,20 @@
 // Mutants of the ownership view, update validation and the replicated set.
-import { type Mutant, mutant, shownIn } from './types.ts';
+import { type Mutant, mutant, withSituation } from './types.ts';
 
-const lineage = 'ownership/lineage.ts';
+const lineageFile = 'ownership/lineage.ts';
 
 export const views: readonly Mutant[] = [
   mutant(
     'anyWriter',
     'a record is valid regardless of its signer',
-    lineage,
+    lineageFile,
     'return record.writers.includes(giverOf(record).member);',
     'return true;',
   ),
   mutant(
     'anyVersion',
     'a record is valid regardless of its version',
-    lineage,
+    lineageFile,
     '  if (record.version !== highest + 1) return false;',
     '',
   ),
@@ -25,7 +25,7 @@ export const views: readonly Mutant[] = [
     '  suspicious = false;',
     '  get suspicious(): boolean { return false; }\n  set suspicious(_: boolean) {}',
   ),
-  shownIn(
+  withSituation(
     'gaveWay',
     mutant(
       'ruledAtOnce',
@@ -35,7 +35,7 @@ export const views: readonly Mutant[] = [
       'missing.length >= 0 ? body.stands : []',
     ),
   ),
-  shownIn(
+  withSituation(
     'gaveWay',
     mutant(
       'signedTooSoon',

@@ -1,7 +1,7 @@
 // Mutants of pools by zone.
-import { type Mutant, mutant, shownIn } from './types.ts';
+import { type Mutant, mutant, withSituation } from './types.ts';
 
-const moving = 'cluster/supply/zones.ts';
+const zonesFile = 'cluster/supply/zones.ts';
 
 export const zones: readonly Mutant[] = [
   mutant(
@@ -28,14 +28,14 @@ export const zones: readonly Mutant[] = [
   mutant(
     'zoneKeepsReserve',
     "reserve stays outside a pool's zones",
-    moving,
+    zonesFile,
     'grantReserve(turn, pool);',
     '',
   ),
   mutant(
     'zoneKeepsBlocks',
     "empty blocks stay open outside a pool's zones",
-    moving,
+    zonesFile,
     'closeEmpty(turn);',
     '',
   ),
@@ -49,8 +49,8 @@ export const zones: readonly Mutant[] = [
   mutant(
     'zoneWrongRecipient',
     'space is granted to other zones',
-    moving,
+    zonesFile,
     '&& servesZone(pool, zone)',
     '&& !servesZone(pool, zone)',
   ),
-].map((each) => shownIn('rezoned', each));
+].map((each) => withSituation('rezoned', each));

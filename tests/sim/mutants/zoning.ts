@@ -1,8 +1,8 @@
 // A situation for the mutants of pools by zone.
-import { at, minute, type Testing, tuning, wait } from './stage.ts';
+import { minute, nodeAt, type Simulator, tuning, wait } from './stage.ts';
 
 /** A pool with offline blocks moves from all nodes to one zone, while containers start and request addresses everywhere. */
-export function rezoned({ allCheckers, Cluster }: Testing): string | undefined {
+export function rezoned({ allCheckers, Cluster }: Simulator): string | undefined {
   const pools = [
     { name: 'default', prefix: '10.96.0.0/24', blockLength: 28, subnet: 'pool' },
   ] as const;
@@ -14,14 +14,14 @@ export function rezoned({ allCheckers, Cluster }: Testing): string | undefined {
     offlineBlocks: 1,
   });
   wait(cluster, minute);
-  at(cluster, 0).containers.add();
+  nodeAt(cluster, 0).containers.add();
   // The first zone has no member, so every node still has reserve that it could open.
   for (const zone of ['empty', 'zone-1']) {
     const entries = [cluster.replicas.change('default', { zone: [zone] })];
-    at(cluster, 1).take({ type: 'membership', entries });
+    nodeAt(cluster, 1).take({ type: 'membership', entries });
     wait(cluster, minute);
     for (const node of cluster.nodes) node.containers.add();
-    at(cluster, 2).take({ type: 'wanted', pool: 'default', requested: '10.96.0.200/32' });
+    nodeAt(cluster, 2).take({ type: 'wanted', pool: 'default', requested: '10.96.0.200/32' });
     wait(cluster, minute);
   }
   cluster.settled();

@@ -14,20 +14,20 @@ export function cluster(
   world.run(2000);
   const [a, b, c] = world.machines as [Machine, Machine, Machine];
   expect(world.leader()?.member).toBe(a.member);
-  const allocate = (on: Machine, name: string, more: Partial<NameRequest> = {}) => {
-    const answer = world.ask(on, {
+  const allocate = (machine: Machine, name: string, overrides: Partial<NameRequest> = {}) => {
+    const answer = world.ask(machine, {
       type: 'allocate',
-      requests: [{ name, pools: ['vpn'], ...more }],
+      requests: [{ name, pools: ['vpn'], ...overrides }],
     });
     if (answer === undefined) return 'no answer';
     return answer.ok ? answer.value[0]?.address : answer.error.code;
   };
-  const release = (on: Machine, name: string) =>
-    world.ask(on, { type: 'release', pools: ['vpn'], name });
-  const remove = (how: 'gone' | 'forced', ...machines: readonly Machine[]) => {
+  const release = (machine: Machine, name: string) =>
+    world.ask(machine, { type: 'release', pools: ['vpn'], name });
+  const remove = (departure: 'gone' | 'forced', ...machines: readonly Machine[]) => {
     for (const machine of machines) {
       world.destroy(machine);
-      world.announce(machine.member, how);
+      world.announce(machine.member, departure);
     }
   };
   return { world, a, b, c, allocate, release, remove };

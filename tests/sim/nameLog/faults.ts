@@ -4,14 +4,14 @@ import type { Machine } from './machine.ts';
 import type { World } from './world.ts';
 
 /** What the faults of one run share. */
-export interface Stage {
+export interface FaultContext {
   readonly world: World;
   readonly checker: Checker;
   /** The last member that was destroyed, wiped, restored or revoked, until the voters have replaced it. */
   casualty?: string | undefined;
 }
 
-type Fault = (stage: Stage, victim: Machine) => boolean;
+type Fault = (context: FaultContext, victim: Machine) => boolean;
 
 export const faults: Readonly<Record<string, Fault>> = {
   crash({ world }, victim) {
@@ -51,38 +51,38 @@ export const faults: Readonly<Record<string, Fault>> = {
     victim.leave();
     return true;
   },
-  forget(stage, victim) {
-    if (!claimCasualty(stage, victim)) return false;
-    const { world } = stage;
+  forget(context, victim) {
+    if (!reserveVoterLoss(context, victim)) return false;
+    const { world } = context;
     world.destroy(victim);
     world.after(world.random.scaled(100, 8000), () => world.announce(victim.member, 'gone'));
     return true;
   },
-  revoke(stage, victim) {
-    if (!claimCasualty(stage, victim)) return false;
-    const { world } = stage;
+  revoke(context, victim) {
+    if (!reserveVoterLoss(context, victim)) return false;
+    const { world } = context;
     world.announce(victim.member, 'gone');
     world.after(8000, () => world.destroy(victim));
     return true;
   },
   /** A lost volume takes the key with it. A new member joins, before or after the old one is forgotten. */
-  wipe(stage, victim) {
-    if (!claimCasualty(stage, victim)) return false;
-    const { world } = stage;
+  wipe(context, victim) {
+    if (!reserveVoterLoss(context, victim)) return false;
+    const { world } = context;
     world.destroy(victim);
     world.after(world.random.scaled(100, 8000), () => world.join());
     world.after(world.random.scaled(100, 8000), () => world.announce(victim.member, 'gone'));
     return true;
   },
-  emptyDatabase(stage, victim) {
-    if (!claimCasualty(stage, victim)) return false;
+  emptyDatabase(context, victim) {
+    if (!reserveVoterLoss(context, victim)) return false;
     victim.wipe();
     return true;
   },
-  restore(stage, victim) {
-    const { world } = stage;
+  restore(context, victim) {
+    const { world } = context;
     const backup = new Map(victim.disk);
-    if (!claimCasualty(stage, victim, 17_000)) return false;
+    if (!reserveVoterLoss(context, victim, 17_000)) return false;
     world.after(world.random.scaled(20, 8000), () => victim.restore(backup, 'files'));
     return true;
   },
@@ -110,12 +110,12 @@ function restart(world: World, machine: Machine): void {
 }
 
 /** The log promises to survive the permanent loss of one voter at a time, if it has at least two. */
-function claimCasualty(stage: Stage, victim: Machine, forMs = 9000): boolean {
-  const { world, checker } = stage;
-  if (checker.isLossPossible || stage.casualty || !hasSettledVoters(world)) return false;
-  stage.casualty = victim.member;
+function reserveVoterLoss(context: FaultContext, victim: Machine, forMs = 9000): boolean {
+  const { world, checker } = context;
+  if (checker.isLossPossible || context.casualty || !hasSettledVoters(world)) return false;
+  context.casualty = victim.member;
   const check = (): void => {
-    if (hasSettledVoters(world)) stage.casualty = undefined;
+    if (hasSettledVoters(world)) context.casualty = undefined;
     else world.after(500, check);
   };
   world.after(forMs, check);

@@ -5,9 +5,9 @@ import { Violation } from './checker.ts';
 import type { Machine } from './machine.ts';
 import { poolsOf, World } from './world.ts';
 
-const texts = (bindings: readonly NameBinding[] = []): string[] =>
+const formatBindings = (bindings: readonly NameBinding[] = []): string[] =>
   bindings.map(({ name, address }) => `${name}=${address}`).sort();
-const tableOf = ({ log }: Machine): string[] => texts(log?.table.list('vpn'));
+const tableOf = ({ log }: Machine): string[] => formatBindings(log?.table.list('vpn'));
 
 /** Returns the number of discarded names. Throws a `Violation` if the members do not settle the fork as promised. */
 export function simulateForks(seed: number): number {
@@ -17,16 +17,16 @@ export function simulateForks(seed: number): number {
   world.observe = checkDiscardsSaved;
   const backups: [Machine, Map<string, string>][] = [];
   do {
-    work(world, world.machines);
+    allocateNames(world, world.machines);
     for (const machine of world.machines) backups.push([machine, new Map(machine.disk)]);
     world.join();
   } while (world.machines.length < 2 + (seed % 4));
   world.run(4000);
-  work(world, world.machines);
+  allocateNames(world, world.machines);
   world.run(1000);
 
   const restored = new Map(
-    backups.filter((_, place) => random.chance(place === 0 ? 0.7 : 0.25)).reverse(),
+    backups.filter((_, index) => random.chance(index === 0 ? 0.7 : 0.25)).reverse(),
   );
   const healthy = world.machines.filter((machine) => !restored.has(machine));
   const confirmed = healthy.flatMap(tableOf);
@@ -34,8 +34,8 @@ export function simulateForks(seed: number): number {
   if (random.chance(0.5)) world.isolate(world.pick(world.machines));
   world.run(100);
   for (const [machine, backup] of restored) machine.restore(backup, 'device');
-  work(world, [...restored.keys()], 100);
-  work(world, world.machines);
+  allocateNames(world, [...restored.keys()], 100);
+  allocateNames(world, world.machines);
 
   world.rates = { lose: 0.1, duplicate: 0.1, delay: 0.05, slowDisk: 0.05 };
   while (world.cuts.size > 0) {
@@ -63,9 +63,9 @@ function reboot(machine: Machine): void {
 }
 
 /** Allocates new names for three seconds. No name is ever released. */
-function work(world: World, machines: readonly Machine[], maxCalls = 10): void {
+function allocateNames(world: World, machines: readonly Machine[], maxCalls = 10): void {
   const calls = machines.length === 0 ? 0 : 1 + world.random.below(maxCalls);
-  for (let made = 0; made < calls; made++) {
+  for (let count = 0; count < calls; count++) {
     const requests = [{ name: `device${world.newId()}`, pools: ['vpn'] }];
     world.pick(machines).call({ type: 'allocate', requests }, 2000, () => {});
     world.run(3000 / calls);
@@ -74,8 +74,8 @@ function work(world: World, machines: readonly Machine[], maxCalls = 10): void {
 
 /** A running replica must keep each name that leaves its table. */
 function checkDiscardsSaved({ log, member }: Machine, { changes }: NameLogOutput): void {
-  for (const released of texts(changes.filter(({ type }) => type === 'released')))
-    if (!texts(log?.discarded).includes(released))
+  for (const released of formatBindings(changes.filter(({ type }) => type === 'released')))
+    if (!formatBindings(log?.discarded).includes(released))
       throw new Violation(`${member} erased ${released}`);
 }
 

@@ -2,9 +2,9 @@
 // the calls, after Wing and Gong (1993), and remembers the states that it has tried.
 
 /** The name has no address. */
-export const none = '';
+export const noAddress = '';
 /** The name has an address that no caller has seen yet. */
-const unseen = '?';
+const unknownAddress = '?';
 
 /** One call. Without `end`, it may take effect after `start`, or never. */
 export interface Operation {
@@ -13,7 +13,7 @@ export interface Operation {
   readonly end?: number;
   /** When the caller stopped waiting. The call cannot take effect after an answered change that started later. */
   readonly abandoned?: number;
-  /** The address that was returned. It is `none` if the name had none, and got none. */
+  /** The address that was returned. It is `noAddress` if the name had none, and got none. */
   readonly address?: string;
 }
 
@@ -28,27 +28,31 @@ export function isLinearizable(history: readonly Operation[]): boolean {
   const answered = sorted.filter((each): each is Answered => each.end !== undefined);
   const tried = new Set<string>();
 
-  function search(left: readonly Answered[], value: string, open: readonly Operation[]): boolean {
-    if (left.length === 0) return true;
-    const deadline = Math.min(...left.map(({ end }) => end));
-    const ready = left.filter(({ start }) => start < deadline);
+  function search(
+    remaining: readonly Answered[],
+    value: string,
+    open: readonly Operation[],
+  ): boolean {
+    if (remaining.length === 0) return true;
+    const deadline = Math.min(...remaining.map(({ end }) => end));
+    const ready = remaining.filter(({ start }) => start < deadline);
     const key = `${ready.map(({ start }) => start)} ${value} ${open.map(({ start }) => start)}`;
     if (tried.has(key)) return false;
     tried.add(key);
     for (const operation of ready) {
       const next = valueAfter(operation, value);
       if (next === undefined) continue;
-      const rest = left.filter((each) => each !== operation);
-      if (search(rest, next, openAfter(operation, open))) return true;
+      const rest = remaining.filter((each) => each !== operation);
+      if (search(rest, next, pendingAfter(operation, open))) return true;
     }
     // Unanswered calls of one type have the same effect, so the search tries only the one that expires first.
-    const wanted = value === none ? 'allocate' : 'release';
-    const spare = open.find(({ type, start }) => type === wanted && start < deadline);
-    if (spare === undefined) return false;
-    const others = open.filter((each) => each !== spare);
-    return search(left, value === none ? unseen : none, others);
+    const wanted = value === noAddress ? 'allocate' : 'release';
+    const candidate = open.find(({ type, start }) => type === wanted && start < deadline);
+    if (candidate === undefined) return false;
+    const others = open.filter((each) => each !== candidate);
+    return search(remaining, value === noAddress ? unknownAddress : noAddress, others);
   }
-  return search(answered, none, unanswered);
+  return search(answered, noAddress, unanswered);
 }
 
 function abandonedAt({ abandoned }: Operation): number {
@@ -56,13 +60,13 @@ function abandonedAt({ abandoned }: Operation): number {
 }
 
 /** The unanswered calls that may still take effect after this one. */
-function openAfter({ type, start }: Answered, open: readonly Operation[]): readonly Operation[] {
+function pendingAfter({ type, start }: Answered, open: readonly Operation[]): readonly Operation[] {
   return type === 'read' ? open : open.filter((each) => abandonedAt(each) > start);
 }
 
 function valueAfter({ type, address }: Answered, value: string): string | undefined {
-  if (type === 'allocate' && value === none) return address;
-  const matches = value === unseen ? address !== none : address === value;
+  if (type === 'allocate' && value === noAddress) return address;
+  const matches = value === unknownAddress ? address !== noAddress : address === value;
   if (!matches) return undefined;
-  return type === 'release' ? none : address;
+  return type === 'release' ? noAddress : address;
 }

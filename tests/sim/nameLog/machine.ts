@@ -11,7 +11,7 @@ import {
 import type { SizeLimits } from '../../../packages/core/src/nameLog/limits.ts';
 import type { Random } from '../../../packages/core/src/testing/chance/random.ts';
 
-export type Standing = 'member' | 'gone' | 'forced';
+export type MemberStatus = 'member' | 'gone' | 'forced';
 
 /** What a machine uses of its world. */
 interface World {
@@ -19,14 +19,14 @@ interface World {
   readonly random: Random;
   readonly sizes: SizeLimits;
   readonly pools: NameLogView['pools'];
-  readonly membership: readonly [member: string, standing: Standing][];
+  readonly membership: readonly [member: string, standing: MemberStatus][];
   readonly rates: { readonly slowDisk: number };
   newId(): string;
   after(delayMs: number, action: () => void): void;
   observe(machine: Machine, output: NameLogOutput): void;
   transmit(from: Machine, to: string, bytes: Uint8Array): void;
   destroy(machine: Machine): void;
-  announce(member: string, standing: Standing): void;
+  announce(member: string, status: MemberStatus): void;
 }
 
 /** A call without an answer was either never sent, or may still take effect. */
@@ -125,15 +125,15 @@ export class Machine {
   }
 
   #view(): NameLogView {
-    const standings = new Map(this.#world.membership.slice(0, this.#known));
+    const statuses = new Map(this.#world.membership.slice(0, this.#known));
     return {
-      members: [...standings.keys()].filter((member) => standings.get(member) === 'member'),
+      members: [...statuses.keys()].filter((member) => statuses.get(member) === 'member'),
       departure(member) {
-        const standing = standings.get(member);
-        return standing === 'member' ? undefined : standing;
+        const status = statuses.get(member);
+        return status === 'member' ? undefined : status;
       },
       pools: this.#world.pools,
-      isCreatorGone: [...standings.values()][0] !== 'member',
+      isCreatorGone: [...statuses.values()][0] !== 'member',
       isLeaving: this.isLeaving,
       isCopied: this.isCopied,
     };
@@ -178,8 +178,8 @@ export class Machine {
   #startWrite(writes: NameLogOutput['writes']): void {
     const { random, rates, nowMs } = this.#world;
     this.#writing = writes;
-    const takesMs = random.scaled(1, random.chance(rates.slowDisk) ? 1500 : 10);
-    this.#later(Math.max(takesMs, this.diskFullUntilMs - nowMs), (log) => {
+    const durationMs = random.scaled(1, random.chance(rates.slowDisk) ? 1500 : 10);
+    this.#later(Math.max(durationMs, this.diskFullUntilMs - nowMs), (log) => {
       this.#write();
       log.stored();
       this.#flushSoon();

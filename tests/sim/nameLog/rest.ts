@@ -28,8 +28,8 @@ export function checkSleep(world: World): string | undefined {
 
   world.run(world.random.below(60_000));
   const victim = (world.random.chance(0.6) && world.leader()) || world.pick(world.machines);
-  const [kind, strike] = world.pick(Object.entries(sleepFaults));
-  strike(world, victim);
+  const [kind, inject] = world.pick(Object.entries(sleepFaults));
+  inject(world, victim);
   world.run(world.random.scaled(1, 15_000));
   const caller = world.pick(world.machines.filter((each) => each !== victim));
   if (!world.ask(caller, { type: 'read' })?.ok)

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { isLinearizable, none, type Operation } from './linearizable.ts';
+import { isLinearizable, noAddress, type Operation } from './linearizable.ts';
 import { simulateNameLog } from './simulate.ts';
 
 it('the name log keeps its invariants under random faults', { timeout: 240_000 }, () => {
@@ -17,7 +17,7 @@ it('a seed determines its run', () => {
 it('the checker lets an unanswered call take effect once, and only after its start', () => {
   const lostAt = (start: number): readonly Operation[] => [
     { type: 'allocate', start, end: start + 1, address: 'x' },
-    { type: 'read', start: start + 2, end: start + 3, address: none },
+    { type: 'read', start: start + 2, end: start + 3, address: noAddress },
   ];
   expect(isLinearizable(lostAt(1))).toBe(false);
   expect(isLinearizable([...lostAt(1), { type: 'release', start: 0 }])).toBe(true);
@@ -28,7 +28,7 @@ it('the checker lets an unanswered call take effect once, and only after its sta
 it('the checker lets no abandoned call take effect after a later change', () => {
   const lost: readonly Operation[] = [
     { type: 'allocate', start: 2, end: 4, address: 'x' },
-    { type: 'read', start: 5, end: 6, address: none },
+    { type: 'read', start: 5, end: 6, address: noAddress },
   ];
   expect(isLinearizable([...lost, { type: 'release', start: 0, abandoned: 1 }])).toBe(false);
   expect(isLinearizable([...lost, { type: 'release', start: 0, abandoned: 3 }])).toBe(true);

@@ -1,8 +1,8 @@
 // One seeded run of the name log: a minute of random calls and faults, then the checks that the cluster has recovered.
 import type { NameCommand } from '@hedgerow/core/internal/nameLog';
 import { Checker, Violation } from './checker.ts';
-import { faults, type Stage } from './faults.ts';
-import { none, type Operation } from './linearizable.ts';
+import { type FaultContext, faults } from './faults.ts';
+import { noAddress, type Operation } from './linearizable.ts';
 import type { Machine } from './machine.ts';
 import { checkSleep } from './rest.ts';
 import { checkLostVolume } from './tolerance.ts';
@@ -36,7 +36,7 @@ export function simulateNameLog(seed: number): Run {
   };
   let violation: string | undefined;
   try {
-    disturb({ world, checker }, (kind, victim) => {
+    runWithFaults({ world, checker }, (kind, victim) => {
       trace.push(`${world.nowMs} ms: ${kind} ${victim.member}`);
       counts.set(kind, (counts.get(kind) ?? 0) + 1);
     });
@@ -58,8 +58,11 @@ export function simulateNameLog(seed: number): Run {
   return { violation, trace, counts };
 }
 
-function disturb(stage: Stage, struck: (kind: string, victim: Machine) => void): void {
-  const { world } = stage;
+function runWithFaults(
+  context: FaultContext,
+  onFault: (kind: string, victim: Machine) => void,
+): void {
+  const { world } = context;
   const { random } = world;
   const rate = (): number => (random.chance(0.6) ? random.scaled(0.01, 0.2) : 0);
   world.rates = { lose: rate(), duplicate: rate(), delay: rate(), slowDisk: rate() };
@@ -70,18 +73,18 @@ function disturb(stage: Stage, struck: (kind: string, victim: Machine) => void):
   while (world.nowMs < faultsEndMs) {
     world.run(random.wait(80));
     const type = world.pick(['allocate', 'release', 'read'] as const);
-    call(stage, world.pick(world.machines), type, world.pick(names));
+    call(context, world.pick(world.machines), type, world.pick(names));
     if (random.chance(0.015)) world.cuts.clear();
     if (!random.chance(faultShare)) continue;
     world.run(random.below(30));
     const [kind, fault] = world.pick(chosen);
     const victim = (random.chance(0.5) && world.leader()) || world.pick(world.machines);
-    if (fault(stage, victim)) struck(kind, victim);
+    if (fault(context, victim)) onFault(kind, victim);
   }
 }
 
 function call(
-  { world, checker }: Stage,
+  { world, checker }: FaultContext,
   machine: Machine,
   type: Operation['type'],
   name: string,
@@ -93,29 +96,32 @@ function call(
     release: { type: 'release', name, pools: ['vpn'] },
     read: { type: 'read' },
   };
-  const end = checker.begin(name, type);
+  const recordResult = checker.begin(name, type);
   machine.call(commands[type], random.scaled(random.chance(0.2) ? 5 : 1000, 10_000), (result) => {
     if (result === 'unconfirmed') {
-      end(result);
+      recordResult(result);
       return world.after(1, () => followUp({ world, checker }, type, name));
     }
-    if (result === 'unsent') return end(undefined);
-    if (type === 'read') return end(machine.log?.table.byName('vpn', name)?.address ?? none);
-    if (result.ok) return end(result.value[0]?.address ?? none);
-    end(result.error.code === 'has-other' ? /has (\S+)/.exec(result.error.message)?.[1] : none);
+    if (result === 'unsent') return recordResult(undefined);
+    if (type === 'read')
+      return recordResult(machine.log?.table.byName('vpn', name)?.address ?? noAddress);
+    if (result.ok) return recordResult(result.value[0]?.address ?? noAddress);
+    recordResult(
+      result.error.code === 'has-other' ? /has (\S+)/.exec(result.error.message)?.[1] : noAddress,
+    );
   });
 }
 
 /** After an unconfirmed call, its caller often repeats it on any replica, or changes the name in another way. */
-function followUp(stage: Stage, type: Operation['type'], name: string): void {
-  const { world } = stage;
+function followUp(context: FaultContext, type: Operation['type'], name: string): void {
+  const { world } = context;
   if (type === 'read' || world.random.chance(0.4)) return;
-  call(stage, world.pick(world.machines), world.pick([type, 'allocate', 'release']), name);
+  call(context, world.pick(world.machines), world.pick([type, 'allocate', 'release']), name);
 }
 
 /** Once the faults end, leaves finish, every member serves, and a dead leader is replaced within 10 s. */
-function settle(stage: Stage, counts: Map<string, number>): void {
-  const { world, checker } = stage;
+function settle(context: FaultContext, counts: Map<string, number>): void {
+  const { world, checker } = context;
   world.cuts.clear();
   world.rates = { lose: 0, duplicate: 0, delay: 0, slowDisk: 0 };
   world.run(18_000);
@@ -132,6 +138,6 @@ function settle(stage: Stage, counts: Map<string, number>): void {
   const survivor = world.pick(world.machines);
   if (!world.ask(survivor, { type: checker.hasReportedLoss ? 'resume' : 'read' })?.ok)
     throw new Violation('no leader took over within 10 s');
-  for (const name of names) call(stage, survivor, 'read', name);
+  for (const name of names) call(context, survivor, 'read', name);
   world.run(500);
 }

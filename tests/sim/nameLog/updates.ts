@@ -9,9 +9,9 @@ import type {
 } from '@hedgerow/core/internal/nameLog';
 import { drawChange } from '../../replicas/changes.ts';
 import { findViolation } from '../../replicas/checker.ts';
-import type { Change, Completed, Held, Unconfirmed } from '../../replicas/history.ts';
+import type { Binding, Change, CompletedCall, UnconfirmedChange } from '../../replicas/history.ts';
 import { Violation } from './checker.ts';
-import type { Stage } from './faults.ts';
+import type { FaultContext } from './faults.ts';
 import type { Machine } from './machine.ts';
 
 /** The pools of these callers. They request addresses only in the first. */
@@ -25,19 +25,19 @@ const names = ['peer1', 'peer2', 'peer3'];
 const callers = 3;
 
 export class Updates {
-  readonly completed: Completed[] = [];
-  readonly #stage: Stage;
+  readonly completed: CompletedCall[] = [];
+  readonly #stage: FaultContext;
   readonly #untilMs: number;
   /** The changes without an answer, by their start. */
-  readonly #open = new Map<number, Unconfirmed>();
+  readonly #open = new Map<number, UnconfirmedChange>();
   /** What a program that follows each replica's change events believes, by address. */
   readonly #mirrors = new WeakMap<NameLog, Map<string, string>>();
   readonly #renameIds = new Map<string, string>();
   #clock = 0;
 
   /** Starts the callers. They stop at `untilMs`, and their history ends early if a majority of the voters may be lost. */
-  constructor(stage: Stage, untilMs: number) {
-    this.#stage = stage;
+  constructor(context: FaultContext, untilMs: number) {
+    this.#stage = context;
     this.#untilMs = untilMs;
     for (let caller = 0; caller < callers; caller++) this.#list();
   }
@@ -79,7 +79,7 @@ export class Updates {
         if (checker.isLossPossible) return;
         if (typeof result === 'string') return this.#list(repeated);
         const all = machine.log?.table.list('peers') ?? [];
-        const bindings = Object.fromEntries(all.map((each) => [each.name, heldOf(each)]));
+        const bindings = Object.fromEntries(all.map((each) => [each.name, toHeldAddress(each)]));
         this.completed.push({ method: 'list', bindings, start, end: ++this.#clock });
         const method = world.pick([
           'allocate',
@@ -108,7 +108,7 @@ export class Updates {
         if (typeof result === 'string') return this.#list(change);
         const binding = result.ok ? result.value.find(({ pool }) => pool === 'peers') : undefined;
         const refusal = result.ok ? undefined : result.error.code;
-        this.completed.push({ ...call, end, held: binding && heldOf(binding), refusal });
+        this.completed.push({ ...call, end, held: binding && toHeldAddress(binding), refusal });
         this.#list();
       });
   }
@@ -143,6 +143,6 @@ function contentOf({ name, value, revision }: NameBinding): string {
   return `${name}=${value}@${revision}`;
 }
 
-function heldOf({ address, value, revision = 0 }: NameBinding): Held {
+function toHeldAddress({ address, value, revision = 0 }: NameBinding): Binding {
   return { address, value: value && JSON.parse(value), revision };
 }

@@ -4,7 +4,7 @@ import type { NameCommand, NameLogOutput, NameOutcome } from '@hedgerow/core/int
 import { defaultSizes, type SizeLimits } from '../../../packages/core/src/nameLog/limits.ts';
 import type { Pool } from '../../../packages/core/src/pool/types.ts';
 import { Random } from '../../../packages/core/src/testing/chance/random.ts';
-import { Machine, type Standing } from './machine.ts';
+import { Machine, type MemberStatus } from './machine.ts';
 
 /** The settings of pools by name. Each defaults to the pool `vpn`, 10.0.0.0/28. */
 export function poolsOf(...pools: readonly Partial<Pool>[]): ReadonlyMap<string, BookPool> {
@@ -19,7 +19,7 @@ export class World {
   /** The machines that exist, including those that have crashed. */
   machines: Machine[] = [];
   /** Each machine knows a prefix of this list. */
-  readonly membership: [member: string, standing: Standing][] = [];
+  readonly membership: [member: string, standing: MemberStatus][] = [];
   /** The directed links that drop everything, as `FROM TO`. */
   readonly cuts = new Set<string>();
   /** The shares of messages that are lost, repeated and late, and of writes that are slow. */
@@ -93,8 +93,8 @@ export class World {
   }
 
   /** Changes the membership. The other machines learn of it within 2 s. */
-  announce(member: string, standing: Standing): void {
-    const length = this.membership.push([member, standing]);
+  announce(member: string, status: MemberStatus): void {
+    const length = this.membership.push([member, status]);
     for (const machine of this.machines)
       this.after(this.random.scaled(1, 2000), () => machine.learn(length));
   }

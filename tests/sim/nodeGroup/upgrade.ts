@@ -19,7 +19,7 @@ export interface Upgrades {
 const pool = { name: 'pods', prefix: '10.96.0.0/16', blockLength: 26, subnet: 'pool' } as const;
 const podsPerNode = 2;
 /** The invariants of addresses, ownership and alarms. The main mix checks the others, which are costly at this size. */
-const checked = new Set(['S1', 'S2', 'S3', 'S4']);
+const checkedInvariants = new Set(['S1', 'S2', 'S3', 'S4']);
 
 /** Runs one seed, and returns its cluster. Throws if an invariant breaks, a pod does not start, or space is lost. */
 export function upgradeNodeGroup(seed: number, { nodes, rounds }: Upgrades): Cluster {
@@ -27,7 +27,7 @@ export function upgradeNodeGroup(seed: number, { nodes, rounds }: Upgrades): Clu
   const cluster = new Cluster(seed, nodes, {
     pools: [pool],
     checkers: () => [
-      ...allCheckers().filter(({ invariant }) => checked.has(invariant)),
+      ...allCheckers().filter(({ invariant }) => checkedInvariants.has(invariant)),
       openBlocksKept(),
       cooldownsFollowBlocks(),
       createBaseSharer(),
@@ -57,7 +57,7 @@ export function upgradeNodeGroup(seed: number, { nodes, rounds }: Upgrades): Clu
       'the running nodes own the whole pool',
       () => ownedByRunning(cluster) === sizeOf(prefixOf(pool.prefix)),
     );
-    pass(cluster, 30_000);
+    runFor(cluster, 30_000);
   }
   return cluster;
 }
@@ -82,7 +82,7 @@ function replace(cluster: Cluster, random: Random, old: readonly SimNode[]): voi
     cluster.after(offMs, () => destroy(node));
   }
   for (const ms of [8_000, 4_000]) {
-    pass(cluster, ms);
+    runFor(cluster, ms);
     manager.delete(...old.filter(({ isDead }) => isDead));
   }
   if (!isSurge) join(cluster, old.length);
@@ -111,7 +111,7 @@ function startPods(cluster: Cluster, nodes: readonly SimNode[]): void {
   until(cluster, 'the new nodes are ready', () => nodes.every(isReady));
   for (const { containers } of nodes)
     for (let pod = 0; pod < podsPerNode; pod += 1) containers.add();
-  pass(cluster, 6_000);
+  runFor(cluster, 6_000);
   const failed = nodes.find(({ containers }) => containers.running.length < podsPerNode);
   if (failed !== undefined) throw new Error(`a pod does not start on ${failed.name}`);
 }
@@ -125,20 +125,20 @@ function ownedByRunning(cluster: Cluster): bigint {
     );
 }
 
-function pass(cluster: Cluster, ms: number): void {
+function runFor(cluster: Cluster, ms: number): void {
   cluster.runUntil(cluster.nowMs + ms);
   const { violation } = cluster;
   if (violation !== undefined)
     throw new Error(`${violation.invariant}: ${violation.message}`, { cause: cluster });
 }
 
-function until(cluster: Cluster, what: string, isSo: () => boolean): void {
+function until(cluster: Cluster, what: string, condition: () => boolean): void {
   const sinceMs = cluster.nowMs;
-  while (!isSo()) {
+  while (!condition()) {
     if (cluster.nowMs - sinceMs > 600_000)
       throw new Error(`not within 10 minutes from ${sinceMs / 1_000} s: ${what}`, {
         cause: cluster,
       });
-    pass(cluster, 1_000);
+    runFor(cluster, 1_000);
   }
 }

@@ -4,7 +4,7 @@ import type { SimNode } from '@hedgerow/core/testing';
 import type { World } from './world.ts';
 
 /** How it comes about. */
-export interface Way {
+export interface QuarantineCause {
   readonly name: string;
   readonly alarm: Alarm['code'];
   readonly size: number;
@@ -18,14 +18,14 @@ export interface Way {
   readonly running?: (world: World) => void;
 }
 
-const guarded = { size: 5, victim: 2 } as const;
+const withGuardians = { size: 5, victim: 2 } as const;
 
 /** Each with the alarm that must come of it. */
-export const ways: readonly Way[] = [
+export const quarantineCauses: readonly QuarantineCause[] = [
   {
     name: 'forgotten',
     alarm: 'forgotten',
-    ...guarded,
+    ...withGuardians,
     down: (world) => world.forget(),
     running(world) {
       world.cutOff();
@@ -36,7 +36,7 @@ export const ways: readonly Way[] = [
   {
     name: 'forgotten according to its own replica, and cut off from all members',
     alarm: 'forgotten',
-    ...guarded,
+    ...withGuardians,
     down(world) {
       world.forget();
       world.victim.disk.updates.push(...world.heir.disk.updates);
@@ -75,10 +75,10 @@ export const ways: readonly Way[] = [
     alarm: 'rolled-back',
     size: 2,
     victim: 0,
-    down: goBack,
+    down: rollBack,
     running(world) {
       world.victim.crash('rolled back', false);
-      goBack(world);
+      rollBack(world);
       world.cutOff();
       world.survive(() => world.victim.start());
       world.pass(10);
@@ -88,23 +88,23 @@ export const ways: readonly Way[] = [
   {
     name: 'on another machine',
     alarm: 'clone',
-    ...guarded,
-    down: suspect,
+    ...withGuardians,
+    down: changeMachineId,
   },
   {
     name: 'on another machine, while it was leaving',
     alarm: 'clone',
-    ...guarded,
+    ...withGuardians,
     needsLive: true,
     down(world) {
       leaveHalfWay(world);
-      suspect(world);
+      changeMachineId(world);
     },
   },
   {
     name: 'cloned: another start is in its register',
     alarm: 'clone',
-    ...guarded,
+    ...withGuardians,
     endsWithRestart: true,
     running(world) {
       const { cluster, victim } = world;
@@ -120,11 +120,11 @@ export const ways: readonly Way[] = [
       world.stir();
     },
   },
-  { name: 'frozen', alarm: 'frozen', ...guarded, down: freeze, running: freeze },
+  { name: 'frozen', alarm: 'frozen', ...withGuardians, down: freeze, running: freeze },
   {
     name: 'forgotten while it was leaving',
     alarm: 'forgotten',
-    ...guarded,
+    ...withGuardians,
     needsLive: true,
     down(world) {
       leaveHalfWay(world);
@@ -150,14 +150,14 @@ function leaveHalfWay(world: World): void {
 }
 
 /** From the next start on the machine looks like another one. */
-function suspect({ victim: { disk } }: World): void {
+function changeMachineId({ victim: { disk } }: World): void {
   const startInput = disk.startInput.bind(disk);
   const suspicion = 'the machine id was x and is y';
   disk.startInput = (bootNonce) => ({ ...startInput(bootNonce), suspicion });
 }
 
 /** Back to its first state. */
-function goBack({ cluster, victim }: World): void {
+function rollBack({ cluster, victim }: World): void {
   victim.disk.rollBack(1_000);
   victim.memory.forget();
   cluster.registers.stored(victim, victim.disk.register, true);

@@ -21,7 +21,7 @@ const second = 1_000;
 class AgentKilled extends Error {}
 
 /** Numbers with which no call of the plugin is killed, and no claim is another's. */
-function neverKilled(): () => number {
+function faultFreeRandom(): () => number {
   let count = 0;
   return () => {
     count += 1;
@@ -30,7 +30,7 @@ function neverKilled(): () => number {
 }
 
 /** No block is still open when the alarm is raised. */
-const closedFirst: Checker = {
+const closedBeforeAlarm: Checker = {
   invariant: 'closed first',
   says: 'what is in doubt is closed before the alarm that says so',
   alarm({ name, run, cluster }, { code, countsLive }) {
@@ -52,11 +52,11 @@ export class World {
   kills = 0;
   private changesLeft = Number.POSITIVE_INFINITY;
 
-  constructor(size: number, victim: number, live: number) {
+  constructor(size: number, victim: number, containerCount: number) {
     const options: ClusterOptions = {
       pools,
-      runDir: (parts) => claimsRunDir({ ...parts, random: neverKilled() }),
-      checkers: () => [closedFirst],
+      runDir: (parts) => claimsRunDir({ ...parts, random: faultFreeRandom() }),
+      checkers: () => [closedBeforeAlarm],
       // A copy of a disk, or an old one, writes what nobody decided.
       tolerated: ['linearizable'],
       tuning: {
@@ -72,7 +72,7 @@ export class World {
     this.run = this.victim.run as ClaimsRunDir;
     this.watchChanges();
     this.pass(20);
-    for (let count = 0; count < live; count += 1) this.victim.containers.add();
+    for (let count = 0; count < containerCount; count += 1) this.victim.containers.add();
     this.pass(10);
   }
 
@@ -93,27 +93,27 @@ export class World {
   private watchChanges(): void {
     const { run, victim } = this;
     const { disk } = victim;
-    const strike = (): void => {
+    const killIfDue = (): void => {
       this.changesLeft -= 1;
       if (this.changesLeft === 0) throw new AgentKilled();
     };
     const commit = disk.commit.bind(disk);
-    const keep = disk.commitAcceptor.bind(disk);
-    run.beforeChange = strike;
+    const commitAcceptor = disk.commitAcceptor.bind(disk);
+    run.beforeChange = killIfDue;
     disk.commit = (...write) => {
-      strike();
+      killIfDue();
       commit(...write);
     };
     disk.commitAcceptor = (record) => {
-      strike();
-      keep(record);
+      killIfDue();
+      commitAcceptor(record);
     };
   }
 
   /** Does something to the victim that may kill it. */
-  survive(happens: () => void): void {
+  survive(action: () => void): void {
     try {
-      happens();
+      action();
     } catch (error) {
       if (!(error instanceof AgentKilled)) throw error;
       this.kills += 1;

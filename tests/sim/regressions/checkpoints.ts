@@ -1,10 +1,10 @@
 // Fixed bugs in checkpoints and retirement.
-import { existing, type Regression } from './regression.ts';
+import { mutantNamed, type Regression } from './regression.ts';
 
 export const checkpoints: readonly Regression[] = [
-  { ...existing('storeBeforeRescue'), fix: 'ccafea15' },
-  { ...existing('cutBeforeRescue'), fix: 'ccafea15' },
-  { ...existing('checkpointAsIfJoining'), fix: '326832e3' },
+  { ...mutantNamed('storeBeforeRescue'), fix: 'ccafea15' },
+  { ...mutantNamed('cutBeforeRescue'), fix: 'ccafea15' },
+  { ...mutantNamed('checkpointAsIfJoining'), fix: '326832e3' },
   {
     name: 'checkpointDropsRevocation',
     says: 'a node forgets a revocation when it takes a checkpoint in which its clone has used that log position',

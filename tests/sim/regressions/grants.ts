@@ -1,8 +1,8 @@
 // Fixed bugs in granting, accepting and opening space.
-import { existing, type Regression } from './regression.ts';
+import { mutantNamed, type Regression } from './regression.ts';
 
 export const grants: readonly Regression[] = [
-  existing('fencedBlockCirculates'),
+  mutantNamed('fencedBlockCirculates'),
   {
     name: 'requestedBlockGrantedBack',
     says: "a requested block refills its donor's reserve before the requester can open it",
@@ -19,7 +19,7 @@ export const grants: readonly Regression[] = [
     ],
   },
   {
-    ...existing('staleProvesRollback'),
+    ...mutantNamed('staleProvesRollback'),
     fix: '20c7a26d',
     test: [
       'cluster/exchange/donor.test.ts',
@@ -27,20 +27,20 @@ export const grants: readonly Regression[] = [
     ],
   },
   {
-    ...existing('lastBlocksCirculate'),
+    ...mutantNamed('lastBlocksCirculate'),
     fix: '76f04afa',
     test: [
       'cluster/exchange/donor.test.ts',
       'refuses a requester that is only refilling its reserve',
     ],
   },
-  { ...existing('waitForDraining'), fix: '2defd884' },
+  { ...mutantNamed('waitForDraining'), fix: '2defd884' },
   {
-    ...existing('acceptSpent'),
+    ...mutantNamed('acceptSpent'),
     fix: '31c740d7',
     test: ['cluster/exchange/taker.test.ts', 'the record was accepted before'],
   },
-  { ...existing('dropBeforeInSet'), fix: 'd046eac5' },
+  { ...mutantNamed('dropBeforeInSet'), fix: 'd046eac5' },
   {
     name: 'acceptSpentInForce',
     says: 'an accepted grant is accepted again while the view still shows it in force',
@@ -239,7 +239,7 @@ export const grants: readonly Regression[] = [
       'is never opened, and leaves the register, if a dispute resolution assigns it to another member',
     ],
   },
-  { ...existing('fullBeforeLastResort'), fix: '7e38bd01' },
+  { ...mutantNamed('fullBeforeLastResort'), fix: '7e38bd01' },
   {
     name: 'fencedRequestsNeverEnd',
     says: 'a node keeps requesting unfenced blocks after the ADD has stopped waiting',
@@ -255,11 +255,11 @@ export const grants: readonly Regression[] = [
       'a node requests unfenced blocks only while an ADD waits',
     ],
   },
-  existing('lastResortTwice'),
-  existing('lastResortInherited'),
-  existing('contendedAwaited'),
-  existing('offlineCalledInUse'),
-  existing('refusedLastResortFirst'),
+  mutantNamed('lastResortTwice'),
+  mutantNamed('lastResortInherited'),
+  mutantNamed('contendedAwaited'),
+  mutantNamed('offlineCalledInUse'),
+  mutantNamed('refusedLastResortFirst'),
   {
     name: 'fullWhileWithdrawn',
     says: 'a pool is called full while a free block returns to the reserve',
@@ -372,8 +372,8 @@ export const grants: readonly Regression[] = [
     ],
     test: ['claims/allocation/movingBlock.test.ts', 'when the block opens meanwhile'],
   },
-  existing('awaitsGuardiansForever'),
-  existing('grantsToStalledRequester'),
+  mutantNamed('awaitsGuardiansForever'),
+  mutantNamed('grantsToStalledRequester'),
   {
     name: 'requestsWhatItCannotAccept',
     says: 'a node requests space although it can accept none',

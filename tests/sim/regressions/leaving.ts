@@ -1,5 +1,5 @@
 // Fixed bugs in leaving a cluster.
-import { existing, type Regression } from './regression.ts';
+import { mutantNamed, type Regression } from './regression.ts';
 
 export const leaving: readonly Regression[] = [
   {
@@ -184,6 +184,6 @@ export const leaving: readonly Regression[] = [
     ],
     situation: 'leavesBesideDeliveredOutbox',
   },
-  existing('drainEnlistsDead'),
-  existing('cordonLeavesOneGuardian'),
+  mutantNamed('drainEnlistsDead'),
+  mutantNamed('cordonLeavesOneGuardian'),
 ];

@@ -1,14 +1,14 @@
 // Fixed bugs in the name log.
-import { existing, type Regression } from './regression.ts';
+import { mutantNamed, type Regression } from './regression.ts';
 
 export const nameLog: readonly Regression[] = [
-  existing('logKeepsAbsent'),
-  existing('logNeverCurrent'),
-  existing('logLateCall'),
-  existing('logResendsCancelled'),
-  existing('logLongerWins'),
-  existing('logTakesAnySnapshot'),
-  existing('logLeaveBlocked'),
+  mutantNamed('logKeepsAbsent'),
+  mutantNamed('logNeverCurrent'),
+  mutantNamed('logLateCall'),
+  mutantNamed('logResendsCancelled'),
+  mutantNamed('logLongerWins'),
+  mutantNamed('logTakesAnySnapshot'),
+  mutantNamed('logLeaveBlocked'),
   {
     name: 'logMissesCensus',
     says: 'a forgotten voter that outlives all other members allocates from its outdated table',

@@ -1,8 +1,8 @@
 // Fixed bugs in addresses that follow names.
-import { existing, type Regression } from './regression.ts';
+import { mutantNamed, type Regression } from './regression.ts';
 
 export const names: readonly Regression[] = [
-  existing('vmPeersNotAsked'),
+  mutantNamed('vmPeersNotAsked'),
   {
     name: 'secondAddressForGuest',
     says: "a VM's second pod gets a new address from a list of names that is out of date",

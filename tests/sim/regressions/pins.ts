@@ -1,5 +1,5 @@
 // Fixed bugs of pinned blocks.
-import { existing, type Regression } from './regression.ts';
+import { mutantNamed, type Regression } from './regression.ts';
 
 export const pins: readonly Regression[] = [
   'pinWithTimer',
@@ -8,4 +8,4 @@ export const pins: readonly Regression[] = [
   'pinRevived',
   'staticNotOffline',
   'fixedStaysOffline',
-].map(existing);
+].map(mutantNamed);

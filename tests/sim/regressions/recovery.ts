@@ -1,8 +1,8 @@
 // Fixed bugs in recovering the space of dead members.
-import { existing, type Regression } from './regression.ts';
+import { mutantNamed, type Regression } from './regression.ts';
 
 export const recovery: readonly Regression[] = [
-  { ...existing('outvoteReclaim'), fix: 'b49caee4' },
+  { ...mutantNamed('outvoteReclaim'), fix: 'b49caee4' },
   {
     name: 'reclaimWithoutVotes',
     says: 'an owner publishes a reclaim without its votes, and then drops it',
@@ -355,7 +355,10 @@ export const recovery: readonly Regression[] = [
   {
     name: 'openedAfterAcceptedLoss',
     says: 'an accepted loss overtakes a delayed opening, which then opens a released block',
-    patches: [...existing('staleAnswerTaken').patches, ...existing('overtakenOpeningRuns').patches],
+    patches: [
+      ...mutantNamed('staleAnswerTaken').patches,
+      ...mutantNamed('overtakenOpeningRuns').patches,
+    ],
     test: ['../../../tests/sim/slowLooks.test.ts', 'opens no released block'],
   },
   {

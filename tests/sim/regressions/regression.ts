@@ -8,7 +8,7 @@ export interface Regression extends Mutant {
 }
 
 /** One of the simulator's mutants, for a fix that it already reverts. Throws if the name is unknown. */
-export function existing(name: string): Mutant {
+export function mutantNamed(name: string): Mutant {
   const found = mutants.find((each) => each.name === name);
   if (found === undefined) throw new Error(`no mutant is named ${name}`);
   return found;

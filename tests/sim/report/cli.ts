@@ -6,11 +6,11 @@ import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { cache } from '../../../scripts/setup/paths.mjs';
 import { sourceCommit } from './commit.ts';
-import { type Condition, convergenceOf } from './convergence.ts';
+import { type Condition, measureConvergence } from './convergence.ts';
 import { crashSection, neverHitFile } from './crashes.ts';
 import { coverageOf, missingFaults, runSeed, type SeedResult } from './measure.ts';
 import { convergenceSection, faultSection, runSection } from './page.ts';
-import { pictureOf } from './picture.ts';
+import { renderChart } from './picture.ts';
 import { withSection } from './section.ts';
 
 const { values } = parseArgs({
@@ -27,7 +27,7 @@ const journal = join(cache, `simulation-${commit}.jsonl`);
 mkdirSync(cache, { recursive: true });
 appendFileSync(journal, '');
 
-const done = new Set(recorded().map(({ seed }) => seed));
+const done = new Set(readResults().map(({ seed }) => seed));
 for (let seed = first; seed < first + count && performance.now() < minutes * 60_000; seed += 1) {
   if (done.has(seed)) continue;
   const result = runSeed(seed);
@@ -35,16 +35,16 @@ for (let seed = first; seed < first + count && performance.now() < minutes * 60_
   process.stderr.write(`seed ${seed}: ${result.failure ?? 'passed'}\n`);
 }
 
-const results = recorded();
+const results = readResults();
 const coverage = coverageOf(results);
 const sections = [runSection(commit, results), faultSection(coverage), crashSection(coverage)];
 if (values.convergence) {
   const conditions: readonly Condition[] = ['quiet', 'lossy', 'partition'];
   const convergence = [3, 5, 10, 20, 50, 100, 200].flatMap((nodes) =>
-    conditions.map((condition) => convergenceOf(nodes, condition, 11)),
+    conditions.map((condition) => measureConvergence(nodes, condition, 11)),
   );
   sections.push(convergenceSection(commit, convergence));
-  writeFileSync(join(import.meta.dirname, 'convergence.svg'), pictureOf(convergence));
+  writeFileSync(join(import.meta.dirname, 'convergence.svg'), renderChart(convergence));
 }
 const page = join(import.meta.dirname, 'README.md');
 writeFileSync(page, sections.reduce(withSection, readFileSync(page, 'utf8')));
@@ -62,7 +62,7 @@ function numberOf(name: 'seed' | 'seeds' | 'minutes'): number {
   process.exit(2);
 }
 
-function recorded(): readonly SeedResult[] {
+function readResults(): readonly SeedResult[] {
   const lines = readFileSync(journal, 'utf8').split('\n').slice(0, -1);
   const all = lines.map((line): SeedResult => JSON.parse(line));
   return [...new Map(all.map((each) => [each.seed, each])).values()].sort(

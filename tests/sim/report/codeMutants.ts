@@ -23,8 +23,8 @@ const TITLE = '## Code mutants';
 export function codeMutantsSection(score: CodeScore): string {
   const rows = Object.entries(score).map(([folder, each]) => {
     const { killed, timedOut, survived, untested, ignored, invalid, measured } = each;
-    const found = killed + timedOut;
-    const percent = ((100 * found) / (found + survived + untested)).toFixed(1);
+    const detected = killed + timedOut;
+    const percent = ((100 * detected) / (detected + survived + untested)).toFixed(1);
     return `| \`${folder}/\` | ${killed} | ${timedOut} | ${survived} | ${untested} | **${percent} %** | ${ignored} | ${invalid} | ${measured} |`;
   });
   return [

@@ -21,7 +21,7 @@ const settleMs = 300_000;
 const timeoutMs = 3_600_000;
 
 /** A cluster with a clock that starts when a record enters the first set, and ends when all have it. */
-class Watch {
+class ConvergenceTimer {
   readonly cluster: Cluster;
   readonly random: Random;
   private largest = 0;
@@ -66,54 +66,60 @@ class Watch {
 }
 
 /** Makes one member ask another, to which it is connected, for a block: the receiver publishes the record. */
-function requestBlock({ cluster, random }: Watch): void {
+function requestBlock({ cluster, random }: ConvergenceTimer): void {
   const pairs = cluster.nodes.flatMap((one) =>
     cluster.nodes.filter((other) => cluster.links.areLinked(one, other)).map((to) => [one, to]),
   );
   const [requester, donor] = pairs[random.below(pairs.length)] as [SimNode, SimNode];
   const inCounter = requester.disk.register.estate.in[donor.member] ?? 0;
-  const want = { pool: pool.name, length: pool.blockLength, needed: true, inCounter };
-  cluster.links.send(requester, donor.member, { type: 'request', ...want });
+  const request = { pool: pool.name, length: pool.blockLength, needed: true, inCounter };
+  cluster.links.send(requester, donor.member, { type: 'request', ...request });
 }
 
 /** Publishes some records, one after the other, and measures each. */
-export function convergenceOf(nodes: number, condition: Condition, records: number): Convergence {
-  const watch = new Watch(nodes, nodes);
+export function measureConvergence(
+  nodes: number,
+  condition: Condition,
+  records: number,
+): Convergence {
+  const timer = new ConvergenceTimer(nodes, nodes);
   const times = Array.from({ length: records }, () =>
-    condition === 'partition' ? afterPartition(watch) : afterRecord(watch, condition === 'lossy'),
+    condition === 'partition'
+      ? timeAfterPartition(timer)
+      : timeAfterRecord(timer, condition === 'lossy'),
   ).sort((a, b) => a - b);
   const medianMs = times[Math.floor(records / 2)] as number;
   return { nodes, condition, records, medianMs, worstMs: times.at(-1) as number };
 }
 
-function afterRecord(watch: Watch, isLossy: boolean): number {
-  const { cluster, random } = watch;
-  watch.begin();
-  requestBlock(watch);
+function timeAfterRecord(timer: ConvergenceTimer, isLossy: boolean): number {
+  const { cluster, random } = timer;
+  timer.begin();
+  requestBlock(timer);
   if (isLossy) {
     const isLost = (): boolean => random.chance(0.1);
     cluster.links.fates = {
       of: (from, to, n) => (isLost() ? { from, to, n, kind: 'lose', byMs: 0 } : undefined),
     };
   }
-  const ms = watch.wait();
+  const ms = timer.wait();
   cluster.links.fates = { of: () => undefined };
   cluster.runUntil(cluster.nowMs + 120_000);
   return ms;
 }
 
 /** Ten minutes in two halves, in which a tenth of the members ask for a block. */
-function afterPartition(watch: Watch): number {
-  const { cluster, random } = watch;
-  const lastsMs = 600_000;
+function timeAfterPartition(timer: ConvergenceTimer): number {
+  const { cluster, random } = timer;
+  const durationMs = 600_000;
   const partition = allFaultEvents.find(({ name }) => name === 'partition');
-  partition?.play(cluster, [random.bits(), lastsMs, 1_000]);
-  const endMs = cluster.nowMs + lastsMs;
-  watch.begin(endMs);
+  partition?.play(cluster, [random.bits(), durationMs, 1_000]);
+  const endMs = cluster.nowMs + durationMs;
+  timer.begin(endMs);
   cluster.runUntil(cluster.nowMs + 60_000);
-  for (let each = 0; each < 2 + cluster.nodes.length / 10; each += 1) requestBlock(watch);
+  for (let each = 0; each < 2 + cluster.nodes.length / 10; each += 1) requestBlock(timer);
   cluster.runUntil(endMs - 1);
-  const ms = watch.wait();
+  const ms = timer.wait();
   cluster.runUntil(cluster.nowMs + 120_000);
   return ms;
 }

@@ -3,7 +3,7 @@ import { type Coverage, faultNames, isSpecial } from '@hedgerow/core/testing';
 import { table } from './table.ts';
 
 /** The faults that kill an agent, and the name under which `Coverage` counts each. */
-const points: Readonly<Record<string, string>> = {
+const crashPoints: Readonly<Record<string, string>> = {
   crash: 'crash',
   crashBeforePersist: 'beforePersist',
   tornWrite: 'tornWrite',
@@ -12,25 +12,25 @@ const points: Readonly<Record<string, string>> = {
   reboot: 'reboot',
   down: 'down',
 };
-const names = Object.keys(points);
-const nearby = faultNames.filter((name) => !isSpecial(name) && !names.includes(name));
+const names = Object.keys(crashPoints);
+const otherFaults = faultNames.filter((name) => !isSpecial(name) && !names.includes(name));
 
 /** The inputs and messages that caused the last write before some crash. */
-function causesIn(coverage: Coverage): readonly string[] {
+function writeCauses(coverage: Coverage): readonly string[] {
   const causes = new Set(Array.from(coverage.crashes.keys(), (key) => key.split('|')[0] ?? ''));
   const isHit = (cause: string): boolean => names.some((point) => hits(coverage, cause, point) > 0);
   return [...causes].filter((cause) => cause !== '' && isHit(cause)).sort();
 }
 
 function hits({ crashes }: Coverage, cause: string, point: string, fault = ''): number {
-  return crashes.get(`${cause}|${points[point]}|${fault}`) ?? 0;
+  return crashes.get(`${cause}|${crashPoints[point]}|${fault}`) ?? 0;
 }
 
 /** The combinations that never occurred, as rows of cause, crash point and other faults. */
 function neverHit(coverage: Coverage): readonly (readonly [string, string, readonly string[]])[] {
-  return causesIn(coverage).flatMap((cause) =>
+  return writeCauses(coverage).flatMap((cause) =>
     names.flatMap((point) => {
-      const missing = nearby.filter((fault) => hits(coverage, cause, point, fault) === 0);
+      const missing = otherFaults.filter((fault) => hits(coverage, cause, point, fault) === 0);
       return missing.length === 0 ? [] : [[cause, point, missing] as const];
     }),
   );
@@ -46,9 +46,9 @@ export function neverHitFile(coverage: Coverage): string {
 
 /** The section of the page. */
 export function crashSection(coverage: Coverage): readonly string[] {
-  const causes = causesIn(coverage);
-  const all = causes.length * names.length * nearby.length;
-  const never = neverHit(coverage).reduce((sum, [, , faults]) => sum + faults.length, 0);
+  const causes = writeCauses(coverage);
+  const total = causes.length * names.length * otherFaults.length;
+  const missedCount = neverHit(coverage).reduce((sum, [, , faults]) => sum + faults.length, 0);
   return [
     '## Crash coverage',
     '',
@@ -60,8 +60,8 @@ export function crashSection(coverage: Coverage): readonly string[] {
       causes.map((cause) => [cause, ...names.map((point) => `${hits(coverage, cause, point)}`)]),
     ),
     '',
-    `The simulator also records which of ${nearby.length} ordinary faults struck in the minute before each crash. It leaves out those that need guardians or break an invariant on purpose. Of ${all} combinations of cause, crash point and other`,
-    `fault, ${never} never occurred. [neverHit.csv](neverHit.csv) lists them.`,
+    `The simulator also records which of ${otherFaults.length} ordinary faults struck in the minute before each crash. It leaves out those that need guardians or break an invariant on purpose. Of ${total} combinations of cause, crash point and other`,
+    `fault, ${missedCount} never occurred. [neverHit.csv](neverHit.csv) lists them.`,
     '',
   ];
 }

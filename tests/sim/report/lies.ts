@@ -6,7 +6,7 @@ import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
 import { simulate } from '@hedgerow/core/testing';
-import { byzantineMix, lyingEvents } from '../manyLies.ts';
+import { byzantineEvents, byzantineMix } from '../manyLies.ts';
 import { sourceCommit } from './commit.ts';
 import { type ForgeryReport, forgerySection } from './liesSection.ts';
 import { withSection } from './section.ts';
@@ -18,7 +18,7 @@ const commit = sourceCommit();
 const minPerKind = Number(values.each);
 
 const counts = new Map<string, number>();
-const faultEvents = lyingEvents(counts);
+const faultEvents = byzantineEvents(counts);
 const violations: string[] = [];
 let [simulatedMs, seeds] = [0, 0];
 while (seeds === 0 || Math.min(...counts.values()) < minPerKind) {

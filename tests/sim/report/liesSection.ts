@@ -15,12 +15,12 @@ export interface ForgeryReport {
 /** The section. */
 export function forgerySection(report: ForgeryReport): readonly string[] {
   const { seeds, simulatedHours, violations, told } = report;
-  const all = Object.values(told).reduce((sum, count) => sum + count, 0);
+  const total = Object.values(told).reduce((sum, count) => sum + count, 0);
   return [
     '## Forged messages',
     '',
     `Eight members take turns at sending false messages, while agents are killed and links fail. After each message the simulator checks that`,
-    `the recipient's state is unchanged. ${seeds} seeds sent ${all} such messages in ${simulatedHours} simulated hours. Invariant violations: ${violations.length}.`,
+    `the recipient's state is unchanged. ${seeds} seeds sent ${total} such messages in ${simulatedHours} simulated hours. Invariant violations: ${violations.length}.`,
     ...violations.map((line) => `- ${line}`),
     '',
     `The command is \`node -C hedgerow-source tests/sim/report/lies.ts --each 100000\`, which takes hours. Recorded at commit ${report.commit}.`,

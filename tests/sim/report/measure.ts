@@ -4,10 +4,10 @@ import { featuresOf, mainMix } from '../../../packages/node-agent/src/testing/ma
 import { checkpointCounts } from './checkpointCounts.ts';
 
 type Counts = readonly (readonly [string, number])[];
-type Counted = 'features' | 'faults' | 'crashes' | 'excused' | 'checkpoints';
+type CountKind = 'features' | 'faults' | 'crashes' | 'excused' | 'checkpoints';
 
 /** The first run of a seed, as JSON. */
-export interface SeedResult extends Readonly<Record<Counted, Counts>> {
+export interface SeedResult extends Readonly<Record<CountKind, Counts>> {
   readonly seed: number;
   readonly steps: number;
   readonly simulatedMs: number;
@@ -35,7 +35,10 @@ export function runSeed(seed: number): SeedResult {
 }
 
 /** One kind of counts, added up by name. */
-export function totals(results: readonly SeedResult[], kind: Counted): ReadonlyMap<string, number> {
+export function totals(
+  results: readonly SeedResult[],
+  kind: CountKind,
+): ReadonlyMap<string, number> {
   const sums = new Map<string, number>();
   for (const [name, count] of results.flatMap((result) => result[kind]))
     sums.set(name, (sums.get(name) ?? 0) + count);

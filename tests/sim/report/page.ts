@@ -42,10 +42,10 @@ export function runSection(commit: string, results: readonly SeedResult[]): read
 
 function seedsText(results: readonly SeedResult[]): string {
   const seeds = new Set(results.map(({ seed }) => seed));
-  const lasts = [...seeds].filter((seed) => !seeds.has(seed + 1));
+  const rangeEnds = [...seeds].filter((seed) => !seeds.has(seed + 1));
   return [...seeds]
     .filter((seed) => !seeds.has(seed - 1))
-    .map((first, at) => (first === lasts[at] ? `${first}` : `${first} to ${lasts[at]}`))
+    .map((first, at) => (first === rangeEnds[at] ? `${first}` : `${first} to ${rangeEnds[at]}`))
     .join(', ');
 }
 

@@ -37,7 +37,7 @@ export function timeText(ms: number): string {
 }
 
 /** The picture, SVG. Circles are medians; a bar goes up to the worst. */
-export function pictureOf(rows: readonly Convergence[]): string {
+export function renderChart(rows: readonly Convergence[]): string {
   const sizes = [...new Set(rows.map(({ nodes }) => nodes))].sort((a, b) => a - b);
   const x = (nodes: number): number =>
     round(left + ((sizes.indexOf(nodes) + 0.5) * (right - left)) / Math.max(1, sizes.length));
@@ -45,8 +45,8 @@ export function pictureOf(rows: readonly Convergence[]): string {
   const labels = sizes.map((n) => text(x(n), bottom + 18, `${n}`, 'middle'));
   const conditions = Object.keys(colours) as Condition[];
   const lines = conditions.map((condition, at) => {
-    const mine = rows.filter((row) => row.condition === condition);
-    return lineOf(mine, (nodes) => x(nodes) + (at - 1) * 7, colours[condition]);
+    const series = rows.filter((row) => row.condition === condition);
+    return renderSeries(series, (nodes) => x(nodes) + (at - 1) * 7, colours[condition]);
   });
   const legend = conditions.map((condition, at) => {
     const height = bottom + 62 + at * 18;
@@ -75,7 +75,7 @@ function gridLine(ms: number): string {
   return line + text(left - 8, y(ms) + 4, name, 'end');
 }
 
-function lineOf(
+function renderSeries(
   rows: readonly Convergence[],
   x: (nodes: number) => number,
   colour: string,

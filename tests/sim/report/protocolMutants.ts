@@ -22,15 +22,15 @@ const TITLE = '## Protocol mutants';
 
 /** The section, title and all, without a line break at its end. */
 function mutantsSection(mutants: readonly MutantResult[]): string {
-  const alike = mutants.filter(({ equivalent }) => equivalent !== undefined);
+  const equivalents = mutants.filter(({ equivalent }) => equivalent !== undefined);
   const killed = mutants.filter(({ message }) => message !== undefined);
-  const played = killed.filter(({ situation }) => situation !== undefined);
+  const scripted = killed.filter(({ situation }) => situation !== undefined);
   const random = killed.filter(({ seeds }) => seeds > 0);
   return [
     TITLE,
     '',
     `\`npm run sim:mutants -- --record\` puts deliberate bugs into the protocol, one at a time. Checkers, tests and core's own assertions ("own") detect ${killed.length} of ${mutants.length}:`,
-    `${random.length} in random runs, ${killed.length - random.length - played.length} in a unit test, and ${played.length} in a scripted situation (\`tests/sim/mutants/situations.ts\`). ${alike.length} are equivalent to the original code.`,
+    `${random.length} in random runs, ${killed.length - random.length - scripted.length} in a unit test, and ${scripted.length} in a scripted situation (\`tests/sim/mutants/situations.ts\`). ${equivalents.length} are equivalent to the original code.`,
     'Random runs use `mixFaults` on five nodes, not the main mix, and count only if the original code passes. The soak tier runs all situations on the original code. "Seeds needed" is an upper bound, because `--again` tries the recorded seed first. "Events" is the length of the trace when it was last shrunk.',
     'The reverted fixes in `tests/sim/regressions` are further mutants, which their own tests must kill.',
     '',
@@ -43,8 +43,8 @@ function rowOf({ name, says, equivalent, ...found }: MutantResult): readonly str
   const seedsNeeded = message === undefined ? `not in ${seeds}` : `${seeds}`;
   const missed = equivalent === undefined ? '**survived**' : `equivalent: ${equivalent}`;
   const script = situation === undefined ? 'a unit test' : `situation ${situation}`;
-  const by = message === undefined ? missed : (invariant ?? script);
-  return [name, says, seeds > 0 ? seedsNeeded : '-', by, `${events ?? '-'}`, commit];
+  const detectedBy = message === undefined ? missed : (invariant ?? script);
+  return [name, says, seeds > 0 ? seedsNeeded : '-', detectedBy, `${events ?? '-'}`, commit];
 }
 
 /** The page with this section in place of the one that it has, or at its end. */

@@ -97,11 +97,11 @@ class Player {
     const seed = Number(options.get('seed') ?? 1);
     const prefix = options.get('spare');
     const spare = { name: 'spare', prefix: prefix ?? '', blockLength: 26, subnet: 'pool' as const };
-    const all = { pools, tolerated, founders, checkers: allCheckers, isTraced: true };
-    const more = prefix === undefined ? {} : { spare };
+    const baseOptions = { pools, tolerated, founders, checkers: allCheckers, isTraced: true };
+    const spareOption = prefix === undefined ? {} : { spare };
     this.cluster = new Cluster(seed, Number(options.get('nodes') ?? 3), {
-      ...all,
-      ...more,
+      ...baseOptions,
+      ...spareOption,
     });
     this.cluster.links.fates = { of: (from, to, n) => this.fate(from, to, n) };
   }
@@ -124,27 +124,27 @@ class Player {
 
   private tell(): void {
     const { lines } = (this.cluster as Cluster).history;
-    const news = lines
+    const newLines = lines
       .slice(this.said)
       .filter((line) => !noise.test(line))
       .map(withoutWording);
     this.said = lines.length;
-    this.shown.push(...shortened(news));
+    this.shown.push(...collapseRepeats(newLines));
   }
 }
 
 /** Runs of lines that differ only in numbers are told once. */
-function shortened(lines: readonly string[]): readonly string[] {
+function collapseRepeats(lines: readonly string[]): readonly string[] {
   const result: string[] = [];
   let last = '';
-  let more = 0;
+  let repeats = 0;
   const flush = (): void => {
-    if (more > 0) result.push(`            … and ${more} more like this`);
-    more = 0;
+    if (repeats > 0) result.push(`            … and ${repeats} more like this`);
+    repeats = 0;
   };
   for (const line of lines) {
     const shape = line.slice(12).replaceAll(/\d+(\.\d+)*/g, '0');
-    if (shape === last) more += 1;
+    if (shape === last) repeats += 1;
     else {
       flush();
       result.push(line);
@@ -160,10 +160,11 @@ function describe(node: SimNode): readonly string[] {
   const phase = state === undefined ? 'down' : phaseOf(state, replica?.members.size ?? 1);
   const live = `${containers.running.length} containers`;
   const lines = [`${node.name} ${phase}, ${live} ${estateText(disk.register.estate)}`];
-  for (const alarm of state?.alarms.values() ?? []) lines.push(`   alarm ${factsOf(alarm)}`);
+  for (const alarm of state?.alarms.values() ?? [])
+    lines.push(`   alarm ${formatDiagnostic(alarm)}`);
   if (state === undefined || replica === undefined) return lines;
   for (const waiting of waitingOf(state, { replica, nowMs: node.cluster.nowMs }))
-    lines.push(`   waits ${factsOf(waiting)}`);
+    lines.push(`   waits ${formatDiagnostic(waiting)}`);
   return lines;
 }
 
@@ -173,14 +174,14 @@ function withoutWording(line: string): string {
 }
 
 /** A diagnostic without its wording. */
-function factsOf({ code, cause, args = {} }: Waiting): string {
+function formatDiagnostic({ code, cause, args = {} }: Waiting): string {
   const values = Object.entries(args).map(([name, value]) => `${name}=${JSON.stringify(value)}`);
   return [`${code}/${cause}`, ...values].join(' ');
 }
 
 function milliseconds(text: string): number {
   const [, amount, unit] = /^(\d+)(ms|s|m|h)$/.exec(text) ?? [];
-  const size = { ms: 1, s: 1_000, m: 60_000, h: 3_600_000 }[unit ?? ''];
-  if (size === undefined) throw new Error(`no duration: ${text}`);
-  return Number(amount) * size;
+  const unitMs = { ms: 1, s: 1_000, m: 60_000, h: 3_600_000 }[unit ?? ''];
+  if (unitMs === undefined) throw new Error(`no duration: ${text}`);
+  return Number(amount) * unitMs;
 }

@@ -19,7 +19,7 @@ import { freePort } from '../freePort.ts';
 import { type CrashNode, crashPool, crashTuning } from './scenario.ts';
 
 /** Bundles the crashing program into `home`, where it starts several times faster than from its sources. */
-export async function bundleDoomed(home: string): Promise<void> {
+export async function bundleCrashProgram(home: string): Promise<void> {
   await build({
     entryPoints: [fileURLToPath(new URL('./doomed.ts', import.meta.url))],
     outfile: join(home, 'doomed.mjs'),
@@ -38,16 +38,16 @@ export async function createPair(
   home: string,
   name: string,
 ): Promise<{ readonly donor: CrashNode; readonly asker: CrashNode }> {
-  const place = join(home, name);
+  const directory = join(home, name);
   const address = `/ip4/127.0.0.1/tcp/${await freePort()}`;
-  const here = { tuning: crashTuning, listen: [address], advertise: [address] };
-  const donor = { ...quickOptions(place, 'donor'), ...here };
+  const donorOverrides = { tuning: crashTuning, listen: [address], advertise: [address] };
+  const donor = { ...quickOptions(directory, 'donor'), ...donorOverrides };
   const { stateDir } = donor;
   must(initCluster({ stateDir, cluster: 'crash', pools: [must(parsePoolSpec(crashPool))] }));
   const state = must(openState(stateDir));
   const token = must(makeToken(state, [address], createInvitation(state, {}, Date.now())));
   state.store.close();
-  const requester = { ...quickOptions(place, 'asker'), tuning: crashTuning };
+  const requester = { ...quickOptions(directory, 'asker'), tuning: crashTuning };
   return {
     donor: { role: 'donor', options: donor, token },
     asker: { role: 'asker', options: requester, token },
@@ -55,14 +55,19 @@ export async function createPair(
 }
 
 /** The process that shall die. */
-export interface Doomed {
+export interface CrashProcess {
   readonly child: ChildProcess;
   /** The number of commits if the process exited normally, or undefined if it was killed. */
   readonly ended: Promise<number | undefined>;
 }
 
 /** Starts a node that kills itself at a step; see `killSwitch.ts`. */
-export function doom(home: string, node: CrashNode, killAt: string, undo: Cleanup): Doomed {
+export function startCrashProcess(
+  home: string,
+  node: CrashNode,
+  killAt: string,
+  cleanup: Cleanup,
+): CrashProcess {
   const child = spawn(process.execPath, [join(home, 'doomed.mjs'), JSON.stringify(node)], {
     env: { ...process.env, KILL_AT: killAt, NODE_COMPILE_CACHE: join(home, 'cache') },
     stdio: ['pipe', 'pipe', 'pipe'],
@@ -78,7 +83,7 @@ export function doom(home: string, node: CrashNode, killAt: string, undo: Cleanu
     if (code === 0) return Number(/commits (\d+)/.exec(output)?.[1]);
     throw new Error(`the ${node.role} failed by itself (${code ?? signal}): ${output}`);
   });
-  undo.add(`process ${child.pid}`, async () => {
+  cleanup.add(`process ${child.pid}`, async () => {
     child.kill('SIGKILL');
     await ended;
   });

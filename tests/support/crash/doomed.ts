@@ -3,11 +3,11 @@
 
 import './killSwitch.ts';
 import { once } from 'node:events';
-import { type CrashNode, startNode, useBlocks } from './scenario.ts';
+import { allocateAndRelease, type CrashNode, startNode } from './scenario.ts';
 
 const node: CrashNode = JSON.parse(process.argv[2] ?? '');
 const agent = await startNode(node);
-if (node.role === 'asker') await useBlocks(agent);
+if (node.role === 'asker') await allocateAndRelease(agent);
 else await once(process.stdin.resume(), 'end');
 await agent.stop();
 process.exit(0);

@@ -6,10 +6,10 @@
 import { Socket } from 'node:net';
 import { DatabaseSync } from 'node:sqlite';
 
-const [when = 'never', number = '0'] = (process.env['KILL_AT'] ?? '').split(' ');
-const step = Number(number);
+const [killPhase = 'never', number = '0'] = (process.env['KILL_AT'] ?? '').split(' ');
+const killAtCommit = Number(number);
 let commits = 0;
-let unsent = 0;
+let pendingWrites = 0;
 
 function die(): void {
   process.kill(process.pid, 'SIGKILL');
@@ -19,23 +19,23 @@ const exec = DatabaseSync.prototype.exec;
 DatabaseSync.prototype.exec = function (this: DatabaseSync, sql: string): void {
   if (sql !== 'COMMIT') return exec.call(this, sql);
   commits += 1;
-  if (when === 'before' && commits === step) die();
+  if (killPhase === 'before' && commits === killAtCommit) die();
   exec.call(this, sql);
-  if (when === 'after' && commits === step) die();
+  if (killPhase === 'after' && commits === killAtCommit) die();
 };
 
-if (when === 'sent') {
+if (killPhase === 'sent') {
   const write = Socket.prototype.write as (...args: unknown[]) => boolean;
   Socket.prototype.write = function (this: Socket, ...args: unknown[]): boolean {
-    if (commits < step) return write.apply(this, args);
-    unsent += 1;
+    if (commits < killAtCommit) return write.apply(this, args);
+    pendingWrites += 1;
     const last = args.at(-1);
-    const own = typeof last === 'function' ? (last as () => void) : undefined;
-    const rest = own === undefined ? args : args.slice(0, -1);
+    const callback = typeof last === 'function' ? (last as () => void) : undefined;
+    const rest = callback === undefined ? args : args.slice(0, -1);
     return write.call(this, ...rest, (...outcome: []) => {
-      unsent -= 1;
-      if (unsent === 0) setImmediate(() => unsent === 0 && die());
-      own?.(...outcome);
+      pendingWrites -= 1;
+      if (pendingWrites === 0) setImmediate(() => pendingWrites === 0 && die());
+      callback?.(...outcome);
     });
   } as Socket['write'];
 }

@@ -20,11 +20,11 @@ export function readEstate(stateDir: string): Estate {
 export function countOwners(estates: readonly Estate[], pool: string): ReadonlyMap<string, number> {
   const owners = new Map(addressesOf(pool).map((address) => [address, 0]));
   for (const { member, holdings, outbox } of estates) {
-    const under = outbox.filter(({ to, counter }) => {
+    const inFlight = outbox.filter(({ to, counter }) => {
       const recipient = estates.find((estate) => estate.member === to);
       return (recipient?.in[member] ?? 0) < counter;
     });
-    const owned = [...holdings, ...under.map(({ record }) => record.body)];
+    const owned = [...holdings, ...inFlight.map(({ record }) => record.body)];
     for (const address of owned.flatMap(({ prefix }) => addressesOf(prefix))) {
       owners.set(address, (owners.get(address) ?? 0) + 1);
     }
@@ -40,10 +40,13 @@ function addressesOf(cidr: string): readonly string[] {
 }
 
 /** The progress of a donor's grants. */
-export type Phase = 'nothing under way' | 'granted, not accepted' | 'accepted, not acknowledged';
+export type GrantPhase =
+  | 'nothing under way'
+  | 'granted, not accepted'
+  | 'accepted, not acknowledged';
 
 /** Classifies a donor's outbox by what the recipient holds. */
-export function phaseOf(outbox: readonly string[], held: readonly string[]): Phase {
+export function grantPhase(outbox: readonly string[], held: readonly string[]): GrantPhase {
   if (outbox.length === 0) return 'nothing under way';
   const isHeld = (prefix: string): boolean =>
     held.some((other) => overlaps(prefixOf(other), prefixOf(prefix)));

@@ -5,7 +5,7 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { must } from '@hedgerow/core';
 import { type Agent, type AgentOptions, createAgent, joinCluster } from '@hedgerow/node-agent';
-import { quick } from '../embedded.ts';
+import { fastTuning } from '../embedded.ts';
 import { until } from '../until.ts';
 
 /** One node of one run. */
@@ -23,7 +23,7 @@ export const crashPool = 'default=10.81.0.0/26,block=29';
  * Withdraws a block that is empty while one other is. Much less than the second between two counts of what is
  * used: blocks that were filled meanwhile must stay open.
  */
-export const crashTuning = { ...quick, highFree: 4, withdrawAfterMs: 200 };
+export const crashTuning = { ...fastTuning, highFree: 4, withdrawAfterMs: 200 };
 
 /** Joins unless that was done, and starts. */
 export async function startNode({ role, options, token }: CrashNode): Promise<Agent> {
@@ -39,28 +39,28 @@ export async function startNode({ role, options, token }: CrashNode): Promise<Ag
 
 /** Allocates a distinct address for each pod. A repeat returns the same addresses. */
 export async function fill(agent: Agent, pods: number): Promise<readonly string[]> {
-  const taken: string[] = [];
+  const addresses: string[] = [];
   for (let pod = 0; pod < pods; pod++) {
     const request = { pool: 'default', attachment: `pod-${pod}`, waitMs: 600_000 };
-    taken.push(must(await agent.allocate(request)).address);
+    addresses.push(must(await agent.allocate(request)).address);
   }
-  if (new Set(taken).size !== pods) throw new Error(`an address was given twice: ${taken}`);
-  return taken;
+  if (new Set(addresses).size !== pods) throw new Error(`an address was given twice: ${addresses}`);
+  return addresses;
 }
 
 /** Allocates more than the first grant holds, which forces a second, and then withdraws all blocks but one. */
-export async function useBlocks(agent: Agent): Promise<void> {
+export async function allocateAndRelease(agent: Agent): Promise<void> {
   const pods = 18;
   await fill(agent, pods);
   for (let pod = 0; pod < pods; pod++) must(agent.release({ attachment: `pod-${pod}` }));
   await until('blocks are withdrawn', () => {
-    if (committed(agent).length === 1) return true;
+    if (committedPrefixes(agent).length === 1) return true;
     throw new Error(JSON.stringify(agent.status()));
   });
 }
 
 /** The prefixes of committed blocks. */
-export function committed(agent: Agent): readonly string[] {
+export function committedPrefixes(agent: Agent): readonly string[] {
   const holdings = agent.status().pools.flatMap((pool) => pool.holdings);
   return holdings.filter(({ use }) => use === 'committed').map(({ prefix }) => prefix);
 }

@@ -20,8 +20,8 @@ export const moduleHeaders: Rule = {
       .filter((file) => !file.path.endsWith('/index.ts'))
       .flatMap((file) => {
         const first = statements(file).find((node) => node.type !== 'ImportDeclaration');
-        const hasOne = /^\s*(#!.*\n)?\s*\/[/*]/.test(file.text) || first === undefined;
-        if (hasOne || commentBefore(file, first.start) !== '') return [];
+        const hasHeader = /^\s*(#!.*\n)?\s*\/[/*]/.test(file.text) || first === undefined;
+        if (hasHeader || commentBefore(file, first.start) !== '') return [];
         return [problem(file, 0, 'start with a comment that says what this module guarantees')];
       }),
 };

@@ -5,7 +5,7 @@ import { type child, nodes, packageSources, problem, type Rule } from '../source
 const LIBRARY =
   /^packages\/(core\/src\/(?!(testing|diagnostics)\/)|node-agent\/src\/(?!(api|cli|integrations\/(docker|import|release623671a|restart))\/|contract\/advice|agent\/runtime\/audience|wording\/(outageSteps|removals)))/;
 /** These build the command lines of firewall-cmd, iptables, nft and systemctl. */
-const CALLERS = /\/host\/network\/(firewall\/.+|kernel\/nftables)\.ts$/;
+const COMMAND_BUILDERS = /\/host\/network\/(firewall\/.+|kernel\/nftables)\.ts$/;
 const FLAG = /(^|[\s(])--[a-z]/;
 
 /** The command line puts its flags in place of the names that programs use. */
@@ -14,7 +14,7 @@ export const noFlags: Rule = {
   check: (files) =>
     packageSources(files)
       .filter(({ path }) => LIBRARY.test(path) && !/\/test[A-Z]\w*\.ts$/.test(path))
-      .filter(({ path }) => !CALLERS.test(path))
+      .filter(({ path }) => !COMMAND_BUILDERS.test(path))
       .flatMap((file) =>
         nodes(file)
           .filter(({ node }) => FLAG.test(textOf(node)))

@@ -17,7 +17,7 @@ export const importDirection: Rule = {
       return imports(file)
         .filter(({ from }) => {
           const other = /^@hedgerow\/([^/]+)/.exec(from)?.[1];
-          const isOutside = from.startsWith('.') && climbs(from) >= inside.length;
+          const isOutside = from.startsWith('.') && countParentSteps(from) >= inside.length;
           return isOutside || (other !== undefined && !allowed.includes(other));
         })
         .map(({ from, node }) => problem(file, node.start, `${owner} must not import ${from}`));
@@ -35,6 +35,6 @@ export const importNames: Rule = {
     ),
 };
 
-function climbs(from: string): number {
+function countParentSteps(from: string): number {
   return from.split('/').filter((part) => part === '..').length;
 }

@@ -9,7 +9,7 @@ import {
 } from '../source.ts';
 
 /** A folder whose modules form layers. Modules in the same layer do not import each other. */
-export interface House {
+export interface LayeredFolder {
   readonly folder: string;
   /** Lowest layer first. */
   readonly floors: readonly (readonly string[])[];
@@ -18,7 +18,7 @@ export interface House {
 }
 
 /** All layered folders. architecture.test.ts compares the lists in the docs with these. */
-export const houses: readonly House[] = [
+export const layeredFolders: readonly LayeredFolder[] = [
   {
     folder: 'packages/core/src/cluster',
     floors: [
@@ -88,15 +88,15 @@ const entryFiles = ['index.ts', 'internal.ts'];
 /** A module imports only from lower layers. */
 export const roomOrder: Rule = {
   says: 'a module imports only from lower layers, and only through their index.ts',
-  check: (files) => houses.flatMap((house) => checkHouse(house, files)),
+  check: (files) => layeredFolders.flatMap((layered) => checkLayers(layered, files)),
 };
 
-function checkHouse(
-  { folder, floors, isDirect }: House,
+function checkLayers(
+  { folder, floors, isDirect }: LayeredFolder,
   files: readonly ProjectFile[],
 ): readonly string[] {
-  const floorOf = new Map(
-    floors.flatMap((modules, floor) => modules.map((moduleName) => [moduleName, floor])),
+  const layerByModule = new Map(
+    floors.flatMap((modules, layer) => modules.map((moduleName) => [moduleName, layer])),
   );
   const moduleOf = (path: string): string | undefined => {
     const name = path.startsWith(`${folder}/`)
@@ -107,14 +107,14 @@ function checkHouse(
   return packageSources(files).flatMap((file) => {
     const moduleName = moduleOf(file.path);
     if (moduleName === undefined || moduleName === 'index.ts' || isTest(file.path)) return [];
-    const floor = floorOf.get(moduleName);
-    if (floor === undefined)
+    const layer = layerByModule.get(moduleName);
+    if (layer === undefined)
       return [`${file.path}:1: ${moduleName} is in no layer: add it to the list`];
     return imports(file).flatMap(({ from, node }) => {
       const target = posix.join(posix.dirname(file.path), from);
       const other = from.startsWith('.') ? moduleOf(target) : undefined;
       if (other === undefined || other === moduleName) return [];
-      const isBelow = (floorOf.get(other) ?? floors.length) < floor;
+      const isBelow = (layerByModule.get(other) ?? floors.length) < layer;
       if (!isBelow) return [problem(file, node.start, `${moduleName} must not import ${other}`)];
       if (isDirect || entryFiles.includes(posix.basename(target))) return [];
       return [problem(file, node.start, `import ${other} only through ${other}/index.ts`)];

@@ -14,7 +14,7 @@ import {
 const ALLOWED: readonly { readonly path: string; readonly reason: string }[] = [];
 
 const TESTS = new Set(['it', 'test', 'describe', 'bench']);
-const NEVER = new Set(['only', 'skip', 'todo', 'fails']);
+const BANNED_MODIFIERS = new Set(['only', 'skip', 'todo', 'fails']);
 const CONDITIONAL = new Set(['skipIf', 'runIf']);
 
 /** A test that does not run proves nothing. */
@@ -33,12 +33,13 @@ export const noSkips: Rule = {
 };
 
 function skips(file: ProjectFile): readonly string[] {
-  const helped = imports(file).some(({ from }) => from.endsWith('/support/requires.ts'));
+  const importsRequires = imports(file).some(({ from }) => from.endsWith('/support/requires.ts'));
   return nodes(file).flatMap(({ node }) => {
     const property = nameOf(child(node, 'property')) ?? '';
     if (node.type !== 'MemberExpression' || !TESTS.has(rootName(file, node.start))) return [];
-    if (NEVER.has(property)) return [problem(file, node.start, `take .${property} away`)];
-    if (!CONDITIONAL.has(property) || helped) return [];
+    if (BANNED_MODIFIERS.has(property))
+      return [problem(file, node.start, `take .${property} away`)];
+    if (!CONDITIONAL.has(property) || importsRequires) return [];
     return [problem(file, node.start, `.${property} takes its condition from requires()`)];
   });
 }
