@@ -8,7 +8,7 @@ import type { Feed } from './feed/feed.ts';
 import { HostsView } from './hosts/hostsView.tsx';
 import { useListing } from './hosts/useListing.ts';
 import { assignColours, type Colours } from './map/colours.ts';
-import { withOthers } from './map/others.ts';
+import { withReportedBlocks } from './map/others.ts';
 import { sceneOf } from './map/scene.ts';
 import { Details } from './panels/details.tsx';
 import { Events } from './panels/events.tsx';
@@ -19,30 +19,39 @@ import { MemberColours } from './panels/swatch.tsx';
 import { Timeline } from './panels/timeline.tsx';
 import { TopBar } from './panels/topBar.tsx';
 import { Totals } from './panels/totals.tsx';
-import type { Choice, View } from './types.ts';
+import type { MapSelection, View } from './types.ts';
 import { DurablePool } from './view/durablePool.tsx';
 import { MapPanel } from './view/mapPanel.tsx';
-import type { Found } from './words/find.ts';
+import type { SearchResult } from './words/find.ts';
 
 /** `tick` changes with each update of the feed, to force a render. */
 export function App({ feed }: { readonly feed: Feed; readonly tick: number }) {
   const [atMs, setAtMs] = useState<number>();
   const { now, usageReports } = feed;
   const snapshot = useMemo(() => (atMs === undefined ? now : feed.at(atMs)), [atMs, now, feed]);
-  const { view, pool, choice, flight, onView, onPool, onChoose, onGo, onAddress } =
-    useNavigation(snapshot);
+  const {
+    view,
+    pool,
+    choice,
+    flight: zoomTarget,
+    onView,
+    onPool,
+    onChoose,
+    onNavigate,
+    onAddress,
+  } = useNavigation(snapshot);
   const { pools, pieces, blocks } = snapshot;
   const isPast = atMs !== undefined;
-  const own = useMemo(() => sceneOf(snapshot, pool), [pools, pieces, blocks, pool]);
+  const localScene = useMemo(() => sceneOf(snapshot, pool), [pools, pieces, blocks, pool]);
   // Show other members' block usage only for the present, because the history does not record it.
   const scene = useMemo(
-    () => own && (isPast ? own : withOthers(own, usageReports)),
-    [own, usageReports, isPast],
+    () => localScene && (isPast ? localScene : withReportedBlocks(localScene, usageReports)),
+    [localScene, usageReports, isPast],
   );
   const listing = useListing(feed.isConnected && (view === 'hosts' || scene === undefined));
   const colours = useColours(now, snapshot);
   const healths = Object.values(now.members).map(({ health }) => health);
-  const shown = { snapshot, choice, isPast, onChoose };
+  const commonProps = { snapshot, choice, isPast, onChoose };
   useTitle(now);
 
   function mainArea() {
@@ -50,7 +59,7 @@ export function App({ feed }: { readonly feed: Feed; readonly tick: number }) {
     if (view === 'hosts')
       return (
         <HostsView
-          {...shown}
+          {...commonProps}
           listing={listing}
           onHost={(member) => onChoose({ member })}
           onAddress={onAddress}
@@ -58,28 +67,43 @@ export function App({ feed }: { readonly feed: Feed; readonly tick: number }) {
       );
     if (scene === undefined)
       return <DurablePool {...{ pool, listing, isPast, choice, onAddress }} />;
-    return <MapPanel {...{ ...shown, scene, colours, flight }} fresh={isPast ? [] : feed.fresh} />;
+    return (
+      <MapPanel
+        {...{ ...commonProps, scene, colours, zoomTarget }}
+        recentTransfers={isPast ? [] : feed.recentTransfers}
+      />
+    );
   }
 
   return (
     <div class={isPast ? 'page past' : 'page'}>
-      <TopBar {...{ snapshot, view, pool, onView, onPool, onGo }} isConnected={feed.isConnected} />
+      <TopBar
+        {...{ snapshot, view, pool, onView, onPool, onNavigate }}
+        isConnected={feed.isConnected}
+      />
       <MemberColours.Provider value={colours}>
         {mainArea()}
         <aside>
           <Notices snapshot={snapshot} />
           {view === 'addresses' && (
             <>
-              {scene && <Details {...shown} scene={scene} />}
+              {scene && <Details {...commonProps} scene={scene} />}
               {!isPast && <Totals pool={pool} members={healths.join()} />}
               <Pins snapshot={snapshot} pool={pool} />
-              {scene && <Members {...{ scene, snapshot, onChoose }} chosen={choice.member} />}
+              {scene && (
+                <Members {...{ scene, snapshot, onChoose }} selectedMember={choice.member} />
+              )}
             </>
           )}
-          <Events entries={feed.entries} untilMs={atMs} snapshot={snapshot} onGo={onGo} />
+          <Events
+            entries={feed.entries}
+            untilMs={atMs}
+            snapshot={snapshot}
+            onNavigate={onNavigate}
+          />
         </aside>
       </MemberColours.Provider>
-      <Timeline past={feed.past} nowMs={feed.nowMs} atMs={atMs} onAt={setAtMs} />
+      <Timeline past={feed.past} nowMs={feed.nowMs} atMs={atMs} onSeek={setAtMs} />
     </div>
   );
 }
@@ -88,43 +112,43 @@ export function App({ feed }: { readonly feed: Feed; readonly tick: number }) {
 function useNavigation({ pools, durablePools }: Snapshot) {
   const [view, setView] = useState<View>('hosts');
   const [requestedPool, setRequestedPool] = useState('');
-  const [choice, onChoose] = useState<Choice>({});
-  const [flight, setFlight] = useState<Prefix>();
+  const [choice, onChoose] = useState<MapSelection>({});
+  const [zoomTarget, setZoomTarget] = useState<Prefix>();
   const names = Object.keys({ ...pools, ...durablePools });
   const pool = names.includes(requestedPool) ? requestedPool : (names[0] ?? '');
 
-  function show(nextView: View, nextPool: string, place?: Prefix): void {
+  function show(nextView: View, nextPool: string, target?: Prefix): void {
     setView(nextView);
     setRequestedPool(nextPool);
-    onChoose(place === undefined ? {} : { place });
-    setFlight(place && { ...place });
+    onChoose(target === undefined ? {} : { place: target });
+    setZoomTarget(target && { ...target });
   }
 
   return {
     view,
     pool,
     choice,
-    flight,
+    flight: zoomTarget,
     onChoose,
     onView: (next: View) => show(next, pool),
     onPool: (next: string) => show(view, next),
     onAddress: (row: ClusterAddress) =>
       show('addresses', row.pool, prefixOf(withPrefixLength(row.address))),
-    onGo({ member, place }: Found): void {
+    onNavigate({ member, place: target }: SearchResult): void {
       if (member !== undefined) onChoose({ member });
-      if (place !== undefined && names.includes(place.pool))
-        show('addresses', place.pool, place.prefix);
+      if (target !== undefined && names.includes(target.pool))
+        show('addresses', target.pool, target.prefix);
     },
   };
 }
 
 /** Current members come first, so that their colours stay the same along the timeline. */
 function useColours(now: Snapshot, shown: Snapshot): Colours {
-  const idsIn = ({ members, pieces }: Snapshot): ReadonlySet<string> =>
+  const memberIds = ({ members, pieces }: Snapshot): ReadonlySet<string> =>
     new Set([...Object.keys(members), ...Object.values(pieces).map(({ owner }) => owner)]);
-  const current = useMemo(() => assignColours(idsIn(now)), [now.members, now.pieces]);
+  const current = useMemo(() => assignColours(memberIds(now)), [now.members, now.pieces]);
   return useMemo(
-    () => assignColours(idsIn(shown), current),
+    () => assignColours(memberIds(shown), current),
     [shown.members, shown.pieces, current],
   );
 }
@@ -132,8 +156,8 @@ function useColours(now: Snapshot, shown: Snapshot): Colours {
 /** Puts the number of alarms into the title, so that a background tab shows it. */
 function useTitle({ members, notices }: Snapshot): void {
   const alarms = Object.values(notices).filter(({ kind }) => kind === 'alarm').length;
-  const here = Object.values(members).find(({ health }) => health === 'here');
-  const title = [alarms > 0 ? `(${alarms}!)` : '', here?.name ?? '', 'Hedgerow']
+  const localMember = Object.values(members).find(({ health }) => health === 'here');
+  const title = [alarms > 0 ? `(${alarms}!)` : '', localMember?.name ?? '', 'Hedgerow']
     .filter(Boolean)
     .join(' ');
   useEffect(() => {

@@ -2,7 +2,7 @@
 import type { Prefix } from '@hedgerow/core/address';
 import type { MemberId } from '@hedgerow/core/crypto';
 import type { Snapshot } from '../src/api/map/snapshot.ts';
-import type { Fresh } from './feed/feed.ts';
+import type { RecentTransfer } from './feed/feed.ts';
 import type { Colours } from './map/colours.ts';
 import type { Scene } from './map/scene.ts';
 
@@ -10,7 +10,7 @@ import type { Scene } from './map/scene.ts';
 export type View = 'hosts' | 'addresses';
 
 /** The user's selection: a prefix on the map, a member, or nothing. */
-export interface Choice {
+export interface MapSelection {
   readonly place?: Prefix;
   readonly member?: MemberId;
 }
@@ -20,10 +20,10 @@ export interface MapProps {
   readonly scene: Scene;
   readonly snapshot: Snapshot;
   readonly colours: Colours;
-  readonly fresh: readonly Fresh[];
-  readonly choice: Choice;
-  readonly onChoose: (choice: Choice) => void;
+  readonly recentTransfers: readonly RecentTransfer[];
+  readonly choice: MapSelection;
+  readonly onChoose: (choice: MapSelection) => void;
   /** The prefix to zoom to. Each new object triggers a zoom, even to the same prefix. */
-  readonly flight: Prefix | undefined;
+  readonly zoomTarget: Prefix | undefined;
   readonly isPast: boolean;
 }

@@ -13,22 +13,22 @@ export async function fetchJson<T>(path: string): Promise<T | undefined> {
 }
 
 /** Debounces requests, because keyboard navigation passes over many places. */
-const pauseMs = 120;
+const debounceMs = 120;
 
-/** The response to `GET path`, or undefined until it arrives. Refetches when `when` changes. Idle without a path. */
-export function useAnswer<T>(path: string | undefined, when: unknown): T | undefined {
+/** The response to `GET path`, or undefined until it arrives. Refetches when `refreshKey` changes. Idle without a path. */
+export function useFetch<T>(path: string | undefined, refreshKey: unknown): T | undefined {
   const [answer, setAnswer] = useState<{ readonly path: string; readonly value: T | undefined }>();
   useEffect(() => {
     if (path === undefined) return;
-    let isWanted = true;
+    let isActive = true;
     const timer = setTimeout(async () => {
       const value = await fetchJson<T>(path);
-      if (isWanted) setAnswer({ path, value });
-    }, pauseMs);
+      if (isActive) setAnswer({ path, value });
+    }, debounceMs);
     return () => {
-      isWanted = false;
+      isActive = false;
       clearTimeout(timer);
     };
-  }, [path, when]);
+  }, [path, refreshKey]);
   return answer !== undefined && answer.path === path ? answer.value : undefined;
 }

@@ -13,9 +13,9 @@ import type { Cell } from '../paint/picture.ts';
 import { fetchJson } from './ask.ts';
 
 /** The refresh interval, the share of the agent's time that requests may take, and the longest pause between them. */
-const [maxAgeMs, share, maxPauseMs] = [2000, 0.02, 3000];
+const [maxAgeMs, maxAgentTimeShare, maxPauseMs] = [2000, 0.02, 3000];
 
-interface Known {
+interface CachedBlock {
   readonly cells: readonly Cell[];
   readonly atMs: number;
   /** The block's number of used addresses at the time of the request. */
@@ -24,10 +24,10 @@ interface Known {
 
 /** A cache of the addresses in the visible blocks of the local node. */
 export class Cells {
-  readonly #known = new Map<string, Known>();
+  readonly #cache = new Map<string, CachedBlock>();
   readonly #onUpdate: () => void;
   /** Blocks of the last frame, with how many of their addresses are used. */
-  #seen = new Map<string, number>();
+  #visibleBlocks = new Map<string, number>();
   #isFetching = false;
 
   /** `onUpdate` is called after each response. */
@@ -37,40 +37,40 @@ export class Cells {
 
   /** Starts a frame. From now on, only the blocks that it draws are fetched. */
   startFrame(): void {
-    this.#seen = new Map();
+    this.#visibleBlocks = new Map();
   }
 
   /** Marks a block as visible, and returns its addresses in order. Undefined until they are fetched. */
-  in({ cidr, used }: Pick<Block, 'cidr' | 'used'>): readonly Cell[] | undefined {
-    this.#seen.set(cidr, used);
+  forBlock({ cidr, used }: Pick<Block, 'cidr' | 'used'>): readonly Cell[] | undefined {
+    this.#visibleBlocks.set(cidr, used);
     void this.#fetchDue();
-    return this.#known.get(cidr)?.cells;
+    return this.#cache.get(cidr)?.cells;
   }
 
   /** Fetches due blocks one at a time, and pauses in proportion to the response time. */
   async #fetchDue(): Promise<void> {
     if (this.#isFetching) return;
     this.#isFetching = true;
-    for (let next = this.#next(); next !== undefined; next = this.#next()) {
-      const used = this.#seen.get(next) ?? 0;
+    for (let next = this.#nextDueBlock(); next !== undefined; next = this.#nextDueBlock()) {
+      const used = this.#visibleBlocks.get(next) ?? 0;
       const beganMs = performance.now();
       const report = await fetchJson<BlockReport>(`v1/block?block=${encodeURIComponent(next)}`);
       const atMs = performance.now();
-      this.#known.set(next, { cells: report === undefined ? [] : cellsOf(report), atMs, used });
+      this.#cache.set(next, { cells: report === undefined ? [] : cellsOf(report), atMs, used });
       this.#onUpdate();
-      const pauseMs = Math.min((atMs - beganMs) / share, maxPauseMs);
+      const pauseMs = Math.min((atMs - beganMs) / maxAgentTimeShare, maxPauseMs);
       await new Promise((resolve) => setTimeout(resolve, pauseMs));
     }
     this.#isFetching = false;
-    if (this.#seen.size > 0) setTimeout(() => this.#fetchDue(), maxAgeMs);
+    if (this.#visibleBlocks.size > 0) setTimeout(() => this.#fetchDue(), maxAgeMs);
   }
 
   /** The next block to fetch: first those that are new or whose usage has changed, then the stalest. */
-  #next(): string | undefined {
+  #nextDueBlock(): string | undefined {
     const dueMs = performance.now() - maxAgeMs;
-    const ages = [...this.#seen].map(([cidr, used]) => {
-      const known = this.#known.get(cidr);
-      return [known?.used === used ? known.atMs : 0, cidr] as const;
+    const ages = [...this.#visibleBlocks].map(([cidr, used]) => {
+      const cached = this.#cache.get(cidr);
+      return [cached?.used === used ? cached.atMs : 0, cidr] as const;
     });
     const [first] = ages.sort(([a], [b]) => a - b);
     return first !== undefined && first[0] < dueMs ? first[1] : undefined;
@@ -83,7 +83,7 @@ export function cellsOf({ block, addresses }: BlockReport): readonly Cell[] {
   const cells: Cell[] = Array.from({ length: sizeNumber(prefix) }, (_, at) => {
     const address = addressAt(prefix, at);
     return {
-      label: address === undefined ? '' : endOf(formatAddress(address)),
+      label: address === undefined ? '' : addressSuffix(formatAddress(address)),
       state: 'free',
       holder: '',
     };
@@ -98,6 +98,6 @@ export function cellsOf({ block, addresses }: BlockReport): readonly Cell[] {
   return cells;
 }
 
-function endOf(address: string): string {
+function addressSuffix(address: string): string {
   return address.slice(Math.max(address.lastIndexOf('.'), address.lastIndexOf(':')));
 }

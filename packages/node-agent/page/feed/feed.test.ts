@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { Change, Snapshot } from '../../src/api/map/snapshot.ts';
-import { movesIn } from './feed.ts';
+import { findTransfers } from './feed.ts';
 
 const piece = (owner: string) => ({ owner, version: 1, disputed: false });
 const before: Snapshot = {
@@ -20,7 +20,7 @@ const change = (pieces: Snapshot['pieces'], ...gone: string[]): Change => ({
 
 test('when a piece is split, only the part with a new owner counts as moved', () => {
   const cut = { 'p 10.0.0.0/18': piece('alder'), 'p 10.0.64.0/18': piece('birch') };
-  expect(movesIn(before, change(cut, 'p 10.0.0.0/17'))).toEqual([
+  expect(findTransfers(before, change(cut, 'p 10.0.0.0/17'))).toEqual([
     { pool: 'p', prefix: '10.0.64.0/18', to: 'birch' },
   ]);
 });
@@ -28,7 +28,7 @@ test('when a piece is split, only the part with a new owner counts as moved', ()
 test('coalesced pieces count as moved only if they had different owners', () => {
   const gone = ['p 10.0.0.0/17', 'p 10.0.128.0/17'];
   const whole = { 'p 10.0.0.0/16': piece('alder') };
-  expect(movesIn(before, change(whole, ...gone))).toHaveLength(1);
+  expect(findTransfers(before, change(whole, ...gone))).toHaveLength(1);
   const same = { ...before, pieces: { ...before.pieces, 'p 10.0.128.0/17': piece('alder') } };
-  expect(movesIn(same, change(whole, ...gone))).toEqual([]);
+  expect(findTransfers(same, change(whole, ...gone))).toEqual([]);
 });

@@ -16,10 +16,10 @@ import type { UsageReport } from '../map/others.ts';
 import { parseReport } from './reports.ts';
 
 /** A recent transfer, and the time until which the map highlights it. */
-export type Fresh = Move & { readonly untilMs: number };
+export type RecentTransfer = Transfer & { readonly untilMs: number };
 
 /** How long a transfer is highlighted. */
-const freshMs = 6000;
+const highlightMs = 6000;
 /** A hidden tab closes its stream after this time, to spare the agent. */
 const hiddenTabTimeoutMs = 60_000;
 
@@ -27,12 +27,12 @@ const hiddenTabTimeoutMs = 60_000;
 export class Feed {
   #history = new History();
   #entries: JournalEntry[] = [];
-  #fresh: readonly Fresh[] = [];
+  #recentTransfers: readonly RecentTransfer[] = [];
   #usageReports: ReadonlyMap<MemberId, UsageReport> = new Map();
-  #aheadMs = 0;
+  #clockOffsetMs = 0;
   #source: EventSource | undefined;
   #isConnected = false;
-  #isDue = false;
+  #isNotifyScheduled = false;
   readonly #onChange: () => void;
 
   /** `onChange` is called after something changed, at most once a frame. */
@@ -65,8 +65,8 @@ export class Feed {
   }
 
   /** The recent transfers between members. */
-  get fresh(): readonly Fresh[] {
-    return this.#fresh;
+  get recentTransfers(): readonly RecentTransfer[] {
+    return this.#recentTransfers;
   }
 
   /** The latest block usage that each other member reported. Each report replaces the Map object. */
@@ -81,27 +81,27 @@ export class Feed {
 
   /** The current time on the agent's clock. */
   get nowMs(): number {
-    return Date.now() + this.#aheadMs;
+    return Date.now() + this.#clockOffsetMs;
   }
 
   #open(): void {
     if (this.#source !== undefined) return;
     const source = new EventSource('v1/history/stream');
     this.#source = source;
-    const on = <T>(name: string, take: (payload: T) => void): void => {
+    const on = <T>(name: string, handle: (payload: T) => void): void => {
       source.addEventListener(name, ({ data }: MessageEvent<string>) => {
-        take(parseReport<T>(data));
-        this.#soon();
+        handle(parseReport<T>(data));
+        this.#scheduleNotify();
       });
     };
     on<HistoryData & { readonly nowMs: number }>('past', (past) => {
       this.#history = new History(past);
       this.#entries = [];
       this.#usageReports = new Map();
-      this.#aheadMs = past.nowMs - Date.now();
+      this.#clockOffsetMs = past.nowMs - Date.now();
       this.#isConnected = true;
     });
-    on<Change>('change', (change) => this.#take(change));
+    on<Change>('change', (change) => this.#applyChange(change));
     on<JournalEntry>('entry', (entry) => this.#entries.push(entry));
     on<ReportedUsage>('use', ({ member, ageMs, pools }) => {
       this.#usageReports = new Map(this.#usageReports).set(member, {
@@ -113,7 +113,7 @@ export class Feed {
       this.#isConnected = false;
       // EventSource stops reconnecting after a response that is not a stream, such as a proxy's error page.
       if (source.readyState === EventSource.CLOSED) setTimeout(() => this.#reopen(), 3000);
-      this.#soon();
+      this.#scheduleNotify();
     });
   }
 
@@ -127,59 +127,63 @@ export class Feed {
     this.#source = undefined;
   }
 
-  #take(change: Change): void {
+  #applyChange(change: Change): void {
     const nowMs = Date.now();
-    const moves = movesIn(this.#history.now, change);
-    const fresh = moves.map((move) => ({ ...move, untilMs: nowMs + freshMs }));
-    this.#fresh = [...this.#fresh.filter(({ untilMs }) => untilMs > nowMs), ...fresh];
+    const moves = findTransfers(this.#history.now, change);
+    const newTransfers = moves.map((move) => ({ ...move, untilMs: nowMs + highlightMs }));
+    this.#recentTransfers = [
+      ...this.#recentTransfers.filter(({ untilMs }) => untilMs > nowMs),
+      ...newTransfers,
+    ];
     this.#history.add(change);
   }
 
-  #soon(): void {
-    if (this.#isDue) return;
-    this.#isDue = true;
+  #scheduleNotify(): void {
+    if (this.#isNotifyScheduled) return;
+    this.#isNotifyScheduled = true;
     requestAnimationFrame(() => {
-      this.#isDue = false;
+      this.#isNotifyScheduled = false;
       this.#onChange();
     });
   }
 }
 
 /** Addresses that have another owner now. */
-interface Move {
+interface Transfer {
   readonly pool: string;
   readonly prefix: string;
   readonly to: MemberId;
 }
 
 /** What a change moves from one member to another, starting at `before`. Splitting or merging a prefix is no move. */
-export function movesIn(before: Snapshot, { set, gone }: Change): readonly Move[] {
-  const former = (gone.pieces ?? []).map((key) => ({
+export function findTransfers(before: Snapshot, { set, gone }: Change): readonly Transfer[] {
+  const removedPieces = (gone.pieces ?? []).map((key) => ({
     ...splitKey(key),
     owner: before.pieces[key]?.owner,
   }));
   return Object.entries(set.pieces ?? {}).flatMap(([key, { owner }]) => {
     const { pool, prefix } = splitKey(key);
-    const was = ownerAround(before, pool, prefix);
+    const previousOwner = enclosingOwner(before, pool, prefix);
     const whole = prefixOf(prefix);
-    const parts = former.filter(
+    const parts = removedPieces.filter(
       (each) => each.pool === pool && covers(whole, prefixOf(each.prefix)),
     );
     const isSame =
-      was === owner || (was === undefined && parts.every((part) => part.owner === owner));
+      previousOwner === owner ||
+      (previousOwner === undefined && parts.every((part) => part.owner === owner));
     return isSame ? [] : [{ pool, prefix, to: owner }];
   });
 }
 
 /** Returns the owner of the piece that contains the whole prefix, if the snapshot has such a piece. */
-function ownerAround(
+function enclosingOwner(
   { pieces, pools }: Snapshot,
   pool: string,
   cidr: string,
 ): MemberId | undefined {
   const prefix = prefixOf(cidr);
-  const shortest = prefixOf(pools[pool]?.prefix ?? cidr).length;
-  for (let length = prefix.length; length >= shortest; length--) {
+  const minLength = prefixOf(pools[pool]?.prefix ?? cidr).length;
+  for (let length = prefix.length; length >= minLength; length--) {
     const piece = pieces[keyOf(pool, formatPrefix(enclosingPrefix(prefix, length)))];
     if (piece !== undefined) return piece.owner;
   }

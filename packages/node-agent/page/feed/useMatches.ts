@@ -4,35 +4,38 @@ import type { AddressPage, ClusterAddress } from '../../src/contract/clusterView
 import { missingMemberText } from '../../src/contract/clusterWords.ts';
 import { fetchJson } from './ask.ts';
 
-const [enough, typingMs] = [8, 300];
+const [minMatches, debounceMs] = [8, 300];
 
 interface Matches {
-  readonly held: readonly ClusterAddress[];
+  readonly allocations: readonly ClusterAddress[];
   /** Why the result may be incomplete. */
   readonly problems: readonly string[];
   /** The text whose search has finished. */
-  readonly searched?: string;
+  readonly completedQuery?: string;
 }
 
 export function useMatches(name: string): Matches {
-  const [matches, setMatches] = useState<Matches>({ held: [], problems: [] });
+  const [matches, setMatches] = useState<Matches>({ allocations: [], problems: [] });
   useEffect(() => {
-    let isWanted = true;
+    let isActive = true;
     async function search(cursor: string, before: Matches): Promise<void> {
       const query = new URLSearchParams({ name, cursor });
       const page = await fetchJson<AddressPage>(`v1/cluster/addresses?${query}`);
-      if (!isWanted) return;
-      const held = [...before.held, ...(page?.addresses ?? [])];
+      if (!isActive) return;
+      const allocations = [...before.allocations, ...(page?.addresses ?? [])];
       const problems = before.problems.concat(
         page?.missing.map(missingMemberText) ?? 'the agent did not reply',
       );
-      const next = held.length < enough && page?.next;
-      setMatches({ held, problems, ...(!next && { searched: name }) });
-      if (next) await search(next, { held, problems });
+      const next = allocations.length < minMatches && page?.next;
+      setMatches({ allocations, problems, ...(!next && { completedQuery: name }) });
+      if (next) await search(next, { allocations, problems });
     }
-    const timer = setTimeout(() => name && search('', { held: [], problems: [] }), typingMs);
+    const timer = setTimeout(
+      () => name && search('', { allocations: [], problems: [] }),
+      debounceMs,
+    );
     return () => {
-      isWanted = false;
+      isActive = false;
       clearTimeout(timer);
     };
   }, [name]);

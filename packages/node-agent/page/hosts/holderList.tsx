@@ -6,16 +6,16 @@ import type { Holder } from './hosts.ts';
 interface Props {
   readonly holders: readonly Holder[];
   /** How many to show before the user asks for more. */
-  readonly atFirst: number;
+  readonly initialCount: number;
   readonly onAddress: (row: ClusterAddress) => void;
 }
 
-const morePerClick = 500;
+const rowsPerClick = 500;
 
-export function HolderList({ holders, atFirst, onAddress }: Props) {
-  const [more, setMore] = useState(0);
-  const shown = holders.slice(0, atFirst + more);
-  const left = holders.length - shown.length;
+export function HolderList({ holders, initialCount, onAddress }: Props) {
+  const [extraCount, setExtraCount] = useState(0);
+  const shown = holders.slice(0, initialCount + extraCount);
+  const hiddenCount = holders.length - shown.length;
   return (
     <>
       <ul class="holder-list">
@@ -37,9 +37,13 @@ export function HolderList({ holders, atFirst, onAddress }: Props) {
           </li>
         ))}
       </ul>
-      {left > 0 && (
-        <button type="button" class="show-more" onClick={() => setMore(more + morePerClick)}>
-          Show {Math.min(left, morePerClick)} more
+      {hiddenCount > 0 && (
+        <button
+          type="button"
+          class="show-more"
+          onClick={() => setExtraCount(extraCount + rowsPerClick)}
+        >
+          Show {Math.min(hiddenCount, rowsPerClick)} more
         </button>
       )}
     </>

@@ -41,11 +41,11 @@ export function hostsOf(snapshot: Snapshot, listing: Listing): readonly Host[] {
       missing: report?.missing,
     };
   });
-  const down = new Set(hosts.filter(isDown).map(({ member }) => member));
+  const downHosts = new Set(hosts.filter(isDown).map(({ member }) => member));
   function rank(host: Host): number {
     if (host.health === 'here') return 0;
     if (isDown(host)) return 1;
-    return host.unreachable?.some((member) => !down.has(member)) ? 2 : 3;
+    return host.unreachable?.some((member) => !downHosts.has(member)) ? 2 : 3;
   }
   return hosts.sort((a, b) => rank(a) - rank(b) || collator.compare(a.name, b.name));
 }
@@ -68,7 +68,7 @@ function unreachableFrom(
 }
 
 /** Shortens a container's id as the runtimes do. */
-function shortened(id: string): string {
+function shortContainerId(id: string): string {
   return /^[\da-f]{64}$/.test(id) ? id.slice(0, 12) : id;
 }
 
@@ -76,7 +76,7 @@ function shortened(id: string): string {
 export function holdersOf(rows: readonly ClusterAddress[]): readonly Holder[] {
   const holders = new Map<string, Holder>();
   for (const row of rows) {
-    const name = row.pod ?? shortened(row.container);
+    const name = row.pod ?? shortContainerId(row.container);
     const isDurable = row.durable === true;
     // The allocations of one Nomad task group share a name.
     const key = `${row.container} ${name}`;

@@ -6,7 +6,7 @@ import type { ClusterAddress } from '../../src/contract/clusterView.ts';
 import { missingMemberText } from '../../src/contract/clusterWords.ts';
 import { formatList, plural } from '../../src/support/text.ts';
 import { Swatch } from '../panels/swatch.tsx';
-import type { Choice } from '../types.ts';
+import type { MapSelection } from '../types.ts';
 import { nameOf } from '../words/names.ts';
 import { HolderList } from './holderList.tsx';
 import { type Holder, type Host, hostsOf, isDown } from './hosts.ts';
@@ -17,7 +17,7 @@ interface Props {
   readonly snapshot: Snapshot;
   readonly listing: Listing;
   readonly isPast: boolean;
-  readonly choice: Choice;
+  readonly choice: MapSelection;
   readonly onHost: (member: MemberId) => void;
   readonly onAddress: (row: ClusterAddress) => void;
 }
@@ -29,14 +29,20 @@ export function HostsView(props: Props) {
     () => hostsOf(snapshot, listing),
     [snapshot.members, snapshot.durablePools, listing],
   );
-  const atFirst = hosts.length > maxHostsInTable ? 4 : 12;
+  const initialCount = hosts.length > maxHostsInTable ? 4 : 12;
   return (
     <main class="hosts">
       <h2>{summaryOf(hosts, listing, isPast)}</h2>
       <Reachability hosts={hosts} onHost={onHost} />
       <div class="cards">
         {hosts.map((host) => (
-          <Card key={host.member} {...props} listing={listing} host={host} atFirst={atFirst} />
+          <Card
+            key={host.member}
+            {...props}
+            listing={listing}
+            host={host}
+            initialCount={initialCount}
+          />
         ))}
       </div>
     </main>
@@ -45,8 +51,8 @@ export function HostsView(props: Props) {
 
 function summaryOf(hosts: readonly Host[], { isComplete }: Listing, isPast: boolean): string {
   const running = hosts.filter((host) => !isDown(host));
-  const down = hosts.length - running.length;
-  const count = `${plural(hosts.length, 'host')}${down === 0 ? '' : ` (${down} unreachable)`}`;
+  const downCount = hosts.length - running.length;
+  const count = `${plural(hosts.length, 'host')}${downCount === 0 ? '' : ` (${downCount} unreachable)`}`;
   if (isPast) return `${count}. The timeline does not record containers.`;
   if (!isComplete) return `${count}. Listing their containers…`;
   return `${count}, ${countText(running.flatMap(({ holders }) => holders))}`;
@@ -64,15 +70,15 @@ function Card({
   choice,
   onAddress,
   host,
-  atFirst,
-}: Props & { readonly host: Host; readonly atFirst: number }) {
+  initialCount,
+}: Props & { readonly host: Host; readonly initialCount: number }) {
   const { member, name, address, holders, unreachable = [] } = host;
   const element = useRef<HTMLElement>(null);
   const isChosen = choice.member === member;
   useEffect(() => {
     if (isChosen) element.current?.scrollIntoView({ block: 'nearest' });
   }, [isChosen, choice]);
-  const missed = unreachable.map((each) => nameOf(snapshot, each));
+  const unreachableNames = unreachable.map((each) => nameOf(snapshot, each));
   return (
     <article
       ref={element}
@@ -88,8 +94,10 @@ function Card({
         <small>{stateText(host)}</small>
       </h3>
       <p>{[address, reportText(host, listing)].filter(Boolean).join(' · ')}</p>
-      {missed.length > 0 && <p class="fault">Cannot reach {formatList(missed, 3)}</p>}
-      <HolderList holders={holders} atFirst={atFirst} onAddress={onAddress} />
+      {unreachableNames.length > 0 && (
+        <p class="fault">Cannot reach {formatList(unreachableNames, 3)}</p>
+      )}
+      <HolderList holders={holders} initialCount={initialCount} onAddress={onAddress} />
     </article>
   );
 }

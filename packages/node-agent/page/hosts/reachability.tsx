@@ -10,10 +10,10 @@ interface Props {
 /** The most hosts for which every pair is shown. */
 export const maxHostsInTable = 8;
 
-const signs = { connected: '✓', unreachable: '✕', partial: '!', unknown: '?' } as const;
-type Link = keyof typeof signs;
+const statusSymbols = { connected: '✓', unreachable: '✕', partial: '!', unknown: '?' } as const;
+type LinkStatus = keyof typeof statusSymbols;
 
-const meanings: Readonly<Record<Link, string>> = {
+const statusLabels: Readonly<Record<LinkStatus, string>> = {
   connected: 'no failed connection',
   unreachable: 'unreachable',
   partial: 'cannot reach some hosts',
@@ -27,7 +27,11 @@ export function Reachability(props: Props) {
   const isMesh = hosts.every(({ health }) => health !== 'apart');
   return (
     <section class="reachability" aria-label="Connections">
-      {isMesh && hosts.length <= maxHostsInTable ? <Pairs hosts={hosts} /> : <Squares {...props} />}
+      {isMesh && hosts.length <= maxHostsInTable ? (
+        <PairTable hosts={hosts} />
+      ) : (
+        <HostSquares {...props} />
+      )}
       <p>
         Connections between the agents. <kbd>hedgerow doctor</kbd> tests the containers' packets.
       </p>
@@ -35,7 +39,7 @@ export function Reachability(props: Props) {
   );
 }
 
-function Pairs({ hosts }: Pick<Props, 'hosts'>) {
+function PairTable({ hosts }: Pick<Props, 'hosts'>) {
   return (
     <table>
       <thead>
@@ -53,7 +57,7 @@ function Pairs({ hosts }: Pick<Props, 'hosts'>) {
           <tr key={from.member}>
             <th scope="row">{from.name} reaches</th>
             {hosts.map((to) => (
-              <Pair key={to.member} from={from} to={to} />
+              <PairCell key={to.member} from={from} to={to} />
             ))}
           </tr>
         ))}
@@ -62,34 +66,35 @@ function Pairs({ hosts }: Pick<Props, 'hosts'>) {
   );
 }
 
-function Pair({ from, to }: { readonly from: Host; readonly to: Host }) {
+function PairCell({ from, to }: { readonly from: Host; readonly to: Host }) {
   if (from === to) return <td />;
   const link = linkBetween(from, to);
   return (
     <td class={`link ${link}`} title={`${from.name} to ${to.name}: ${link}`}>
-      {signs[link]}
+      {statusSymbols[link]}
     </td>
   );
 }
 
-function linkBetween(from: Host, to: Host): Link {
+function linkBetween(from: Host, to: Host): LinkStatus {
   if (from.health === 'here' && isDown(to)) return 'unreachable';
   if (from.unreachable?.includes(to.member)) return 'unreachable';
   // A report says nothing of a removed host.
   return from.unreachable === undefined || to.health === 'gone' ? 'unknown' : 'connected';
 }
 
-function Squares({ hosts, onHost }: Props) {
-  const links = hosts.map(linkOf);
+function HostSquares({ hosts, onHost }: Props) {
+  const links = hosts.map(hostLinkStatus);
   const legend = [...new Set(links)].map(
-    (link) => `${signs[link]} ${meanings[link]}: ${links.filter((each) => each === link).length}`,
+    (link) =>
+      `${statusSymbols[link]} ${statusLabels[link]}: ${links.filter((each) => each === link).length}`,
   );
   return (
     <>
       <div class="squares">
         {hosts.map((host) => {
-          const link = linkOf(host);
-          const label = `${host.name}: ${meanings[link]}`;
+          const link = hostLinkStatus(host);
+          const label = `${host.name}: ${statusLabels[link]}`;
           return (
             <button
               key={host.member}
@@ -99,7 +104,7 @@ function Squares({ hosts, onHost }: Props) {
               aria-label={label}
               onClick={() => onHost(host.member)}
             >
-              {signs[link]}
+              {statusSymbols[link]}
             </button>
           );
         })}
@@ -109,7 +114,7 @@ function Squares({ hosts, onHost }: Props) {
   );
 }
 
-function linkOf(host: Host): Link {
+function hostLinkStatus(host: Host): LinkStatus {
   if (isDown(host)) return 'unreachable';
   if (host.unreachable === undefined) return 'unknown';
   return host.unreachable.length === 0 ? 'connected' : 'partial';

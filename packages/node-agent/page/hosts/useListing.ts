@@ -10,32 +10,34 @@ const [minPauseMs, pauseMsPerHost, pauseMsPerRow] = [5000, 500, 5];
 export function useListing(isShown: boolean): Listing {
   const [listing, setListing] = useState(noListing);
   useEffect(() => {
-    let isWanted = isShown;
-    async function readRound(before: readonly AddressPage[]): Promise<readonly AddressPage[]> {
-      const query = new URLSearchParams({ cursor: before.at(-1)?.next ?? '' });
+    let isActive = isShown;
+    async function readRound(
+      earlierPages: readonly AddressPage[],
+    ): Promise<readonly AddressPage[]> {
+      const query = new URLSearchParams({ cursor: earlierPages.at(-1)?.next ?? '' });
       const page = await fetchJson<AddressPage>(`v1/cluster/addresses?${query}`);
-      if (page === undefined || !isWanted) return before;
-      const pages = [...before, page];
+      if (page === undefined || !isActive) return earlierPages;
+      const pages = [...earlierPages, page];
       const isLast = page.next === undefined;
       // The first round appears page by page. A later one replaces it at once, so that no host flickers.
       setListing((last) => (isLast || !last.isComplete ? listingOf(pages, last) : last));
       return isLast ? pages : readRound(pages);
     }
     async function poll(): Promise<void> {
-      while (isWanted) {
+      while (isActive) {
         const pages = document.hidden ? [] : await readRound([]);
-        await new Promise((resolve) => setTimeout(resolve, pauseAfter(pages)));
+        await new Promise((resolve) => setTimeout(resolve, pollDelayMs(pages)));
       }
     }
     void poll();
     return () => {
-      isWanted = false;
+      isActive = false;
     };
   }, [isShown]);
   return listing;
 }
 
-function pauseAfter(pages: readonly AddressPage[]): number {
+function pollDelayMs(pages: readonly AddressPage[]): number {
   const { hosts } = listingOf(pages, noListing);
   const rows = pages.reduce((sum, { addresses }) => sum + addresses.length, 0);
   return Math.max(minPauseMs, hosts.size * pauseMsPerHost, rows * pauseMsPerRow);

@@ -32,19 +32,19 @@ export interface Frame {
 
 const margin = 10;
 /** The side, in pixels, of the smallest selectable cell. */
-const minCell = 12;
+const minCellPx = 12;
 /** The side, in pixels, of one address at the maximum zoom. */
-const maxCell = 140;
+const maxCellPx = 140;
 
 /** Centres the pool on the screen, at the largest scale that fits. */
-export function frameOf(pool: Prefix, { width, height }: Size): Frame {
+export function fitFrame(pool: Prefix, { width, height }: Size): Frame {
   const shape = rectOf(pool, pool);
   const unit = Math.max(1, Math.min(width - 2 * margin, (height - 2 * margin) / shape.height));
   return { left: (width - unit) / 2, top: (height - unit * shape.height) / 2, unit };
 }
 
 /** Converts a rectangle from map units to screen pixels. */
-export function onScreen({ left, top, unit }: Frame, { x, y, k }: Transform, rect: Rect): Rect {
+export function mapToScreen({ left, top, unit }: Frame, { x, y, k }: Transform, rect: Rect): Rect {
   return {
     x: (left + rect.x * unit) * k + x,
     y: (top + rect.y * unit) * k + y,
@@ -59,7 +59,7 @@ export function isVisible({ x, y, width, height }: Rect, size: Size): boolean {
 }
 
 /** Converts a point from screen pixels to map units. */
-export function onMap(
+export function screenToMap(
   { left, top, unit }: Frame,
   { x, y, k }: Transform,
   atX: number,
@@ -68,21 +68,21 @@ export function onMap(
   return { x: ((atX - x) / k - left) / unit, y: ((atY - y) / k - top) / unit };
 }
 
-/** The transform that centres `rect` and makes it fill the fraction `part` of the screen, up to the scale `maxZoom`. */
-export function closeUp(
+/** The transform that centres `rect` and makes it fill the fraction `screenFraction` of the screen, up to the scale `maxZoom`. */
+export function zoomToRect(
   frame: Frame,
   size: Size,
   rect: Rect,
-  part: number,
+  screenFraction: number,
   maxZoom: number,
 ): Transform {
-  const fits = Math.min(size.width / rect.width, size.height / rect.height) / frame.unit;
+  const fitScale = Math.min(size.width / rect.width, size.height / rect.height) / frame.unit;
   const middle = { x: rect.x + rect.width / 2, y: rect.y + rect.height / 2 };
-  return centred(frame, size, middle, Math.min(Math.max(1, fits * part), maxZoom));
+  return centreOn(frame, size, middle, Math.min(Math.max(1, fitScale * screenFraction), maxZoom));
 }
 
 /** The transform of this scale that puts a point of the map in the middle. */
-export function centred({ left, top, unit }: Frame, size: Size, at: Point, k: number): Transform {
+export function centreOn({ left, top, unit }: Frame, size: Size, at: Point, k: number): Transform {
   return {
     x: size.width / 2 - (left + at.x * unit) * k,
     y: size.height / 2 - (top + at.y * unit) * k,
@@ -92,21 +92,26 @@ export function centred({ left, top, unit }: Frame, size: Size, at: Point, k: nu
 
 /** How far one can zoom into a pool. */
 export function maxScale({ pool }: Scene, { unit }: Frame): number {
-  return Math.max(1, maxCell / (sideOf(pool, bitsOf(pool.family)) * unit));
+  return Math.max(1, maxCellPx / (sideLength(pool, bitsOf(pool.family)) * unit));
 }
 
 /** The prefix length that is selectable at this zoom: parts of the pool, then blocks, then addresses. */
-export function lengthAt({ pool, blockLength }: Scene, { unit }: Frame, scale: number): number {
+export function selectableLength(
+  { pool, blockLength }: Scene,
+  { unit }: Frame,
+  scale: number,
+): number {
   const bits = bitsOf(pool.family);
-  const isSeen = (length: number): boolean => sideOf(pool, length) * unit * scale >= minCell;
-  if (isSeen(bits)) return bits;
+  const isLargeEnough = (length: number): boolean =>
+    sideLength(pool, length) * unit * scale >= minCellPx;
+  if (isLargeEnough(bits)) return bits;
   let length = blockLength;
-  while (length > pool.length && !isSeen(length)) length -= 1;
+  while (length > pool.length && !isLargeEnough(length)) length -= 1;
   return length;
 }
 
 /** The shorter side of a prefix of this length, in units of the map. */
-export function sideOf(pool: Prefix, length: number): number {
+export function sideLength(pool: Prefix, length: number): number {
   const { width, height } = rectOf(pool, { ...pool, length });
   return Math.min(width, height);
 }

@@ -11,7 +11,7 @@ const hues = 12;
 const [firstHue, hueStep] = [65, 24];
 
 /** Palette positions, most distinct first. A tier is used only when those before it are taken. */
-const tiers: readonly (readonly number[])[] = [
+const colourTiers: readonly (readonly number[])[] = [
   [0, 3, 6, 9],
   [1, 2, 4, 5, 7, 8, 10, 11],
   Array.from({ length: hues }, (_, at) => hues + at),
@@ -35,7 +35,7 @@ export function assignColours(members: Iterable<MemberId>, assigned: Colours = n
   for (const member of [...members].sort()) {
     if (colours.has(member)) continue;
     const hash = hashOf(member);
-    const candidates = tiers.flatMap((tier) => {
+    const candidates = colourTiers.flatMap((tier) => {
       const first = hash % tier.length;
       return [...tier.slice(first), ...tier.slice(0, first)];
     });

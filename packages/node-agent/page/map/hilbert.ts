@@ -13,23 +13,23 @@ export interface Rect {
 }
 
 /** A square of the Hilbert curve, with the sides `u` and `v`. The curve enters at x, y and leaves at the end of `v`. */
-interface Turtle {
+interface CurveSquare {
   readonly x: number;
   readonly y: number;
   readonly u: readonly [number, number];
   readonly v: readonly [number, number];
 }
 
-const unitSquare: Turtle = { x: 0, y: 0, u: [1, 0], v: [0, 1] };
+const unitSquare: CurveSquare = { x: 0, y: 0, u: [1, 0], v: [0, 1] };
 
 /** The prefix length of the unit square. A pool with an odd number of host bits is the first half of it. */
 function startLength(pool: Prefix): number {
-  const isWhole = (bitsOf(pool.family) - pool.length) % 2 === 0;
-  return isWhole ? pool.length : pool.length - 1;
+  const fillsSquare = (bitsOf(pool.family) - pool.length) % 2 === 0;
+  return fillsSquare ? pool.length : pool.length - 1;
 }
 
 /** One of the four quarters, in the order of the curve. */
-function quarter({ x, y, u, v }: Turtle, at: number): Turtle {
+function quarter({ x, y, u, v }: CurveSquare, at: number): CurveSquare {
   const [a, b] = [half(u), half(v)];
   if (at === 0) return { x, y, u: b, v: a };
   if (at === 1) return { x: x + a[0], y: y + a[1], u: a, v: b };
@@ -45,19 +45,19 @@ function half([x, y]: readonly [number, number]): readonly [number, number] {
 export function rectOf(pool: Prefix, prefix: Prefix): Rect {
   const bits = bitsOf(pool.family);
   const offset = prefix.value - pool.value;
-  let place = unitSquare;
+  let square = unitSquare;
   let at = startLength(pool);
   for (; at + 2 <= prefix.length; at += 2) {
-    place = quarter(place, Number((offset >> BigInt(bits - at - 2)) & 3n));
+    square = quarter(square, Number((offset >> BigInt(bits - at - 2)) & 3n));
   }
-  if (at === prefix.length) return around(place);
-  const isSecond = ((offset >> BigInt(bits - at - 1)) & 1n) === 1n;
-  const [x, y] = half(place.v);
-  const start = isSecond ? { x: place.x + x, y: place.y + y } : place;
-  return around({ ...place, x: start.x, y: start.y, v: [x, y] });
+  if (at === prefix.length) return boundingRect(square);
+  const isSecondHalf = ((offset >> BigInt(bits - at - 1)) & 1n) === 1n;
+  const [x, y] = half(square.v);
+  const start = isSecondHalf ? { x: square.x + x, y: square.y + y } : square;
+  return boundingRect({ ...square, x: start.x, y: start.y, v: [x, y] });
 }
 
-function around({ x, y, u, v }: Turtle): Rect {
+function boundingRect({ x, y, u, v }: CurveSquare): Rect {
   const [dx, dy] = [u[0] + v[0], u[1] + v[1]];
   return {
     x: Math.min(x, x + dx),
@@ -72,18 +72,18 @@ export function prefixAt(pool: Prefix, x: number, y: number, length: number): Pr
   if (!isInside(rectOf(pool, pool), x, y)) return undefined;
   const { family } = pool;
   const bits = bitsOf(family);
-  let place = unitSquare;
+  let square = unitSquare;
   let offset = 0n;
   for (let at = startLength(pool); at < length; at += 2) {
-    const quarters = [0, 1, 2, 3].map((each) => quarter(place, each));
-    const found = quarters.findIndex((each) => isInside(around(each), x, y));
+    const quarters = [0, 1, 2, 3].map((each) => quarter(square, each));
+    const found = quarters.findIndex((each) => isInside(boundingRect(each), x, y));
     const next = quarters[found];
     if (next === undefined) return undefined;
     offset |= BigInt(found) << BigInt(bits - at - 2);
-    place = next;
+    square = next;
   }
-  const host = BigInt(bits - length);
-  return { family, value: pool.value + ((offset >> host) << host), length };
+  const hostBits = BigInt(bits - length);
+  return { family, value: pool.value + ((offset >> hostBits) << hostBits), length };
 }
 
 function isInside({ x, y, width, height }: Rect, atX: number, atY: number): boolean {

@@ -1,8 +1,8 @@
 import { prefixOf } from '@hedgerow/core/address';
 import { expect, test } from 'vitest';
-import { blockAt, describe, useText } from '../words/place.ts';
-import { withOthers } from './others.ts';
-import { type Scene, sceneOf, usedBy } from './scene.ts';
+import { blockAt, describePlace, usageText } from '../words/place.ts';
+import { withReportedBlocks } from './others.ts';
+import { type Scene, sceneOf, usedAddressCount } from './scene.ts';
 
 const piece = (owner: string) => ({ owner, version: 1, disputed: false });
 const snapshot = {
@@ -26,7 +26,7 @@ const pools = [
   { pool: 'default', ...pool },
   { pool: 'other', ...pool },
 ];
-const scene = withOthers(own, new Map([['b', { atMs: 7, pools }]]));
+const scene = withReportedBlocks(own, new Map([['b', { atMs: 7, pools }]]));
 
 test('the map includes the blocks of other members, with the sender and time of each report', () => {
   expect(scene.blocks).toHaveLength(5);
@@ -35,10 +35,13 @@ test('the map includes the blocks of other members, with the sender and time of 
 });
 
 test("the map shows a member's reported usage, which is unknown and not zero without a report", () => {
-  expect(['a', 'b'].map((member) => usedBy(scene, snapshot, member))).toEqual([3, 17]);
-  expect(['a', 'b'].map((member) => usedBy(own, snapshot, member))).toEqual([3, undefined]);
+  expect(['a', 'b'].map((member) => usedAddressCount(scene, snapshot, member))).toEqual([3, 17]);
+  expect(['a', 'b'].map((member) => usedAddressCount(own, snapshot, member))).toEqual([
+    3,
+    undefined,
+  ]);
   const idle = { atMs: 7, pools: [{ pool: 'default', used: 0, free: 0, blocks: [] }] };
-  expect(usedBy(withOthers(own, new Map([['b', idle]])), snapshot, 'b')).toBe(0);
+  expect(usedAddressCount(withReportedBlocks(own, new Map([['b', idle]])), snapshot, 'b')).toBe(0);
 });
 
 test.each([
@@ -48,12 +51,12 @@ test.each([
   ['10.0.200.0/26', 'in reserve'],
 ])('the map describes the block %s as: %s', (place, text) => {
   const block = blockAt(scene, prefixOf(place));
-  expect(block && useText(block)).toBe(text);
+  expect(block && usageText(block)).toBe(text);
 });
 
 test('the description of a prefix sums the usage of its blocks, and omits usage that was not reported', () => {
-  expect(describe(scene, snapshot, prefixOf('10.0.128.0/24'))).toBe(
+  expect(describePlace(scene, snapshot, prefixOf('10.0.128.0/24'))).toBe(
     '10.0.128.0/24  birch  17 of 128 addresses in use, in 2 blocks',
   );
-  expect(describe(own, snapshot, prefixOf('10.0.128.0/24'))).toBe('10.0.128.0/24  birch');
+  expect(describePlace(own, snapshot, prefixOf('10.0.128.0/24'))).toBe('10.0.128.0/24  birch');
 });

@@ -12,21 +12,24 @@ export interface UsageReport {
 }
 
 /** Caches the layout of each report, so that a new report does not recompute the others. */
-const known = new WeakMap<PoolUse, readonly Block[]>();
+const layoutCache = new WeakMap<PoolUse, readonly Block[]>();
 
 /** Adds the blocks that other members report to the scene of the local node. */
-export function withOthers(scene: Scene, reports: ReadonlyMap<MemberId, UsageReport>): Scene {
+export function withReportedBlocks(
+  scene: Scene,
+  reports: ReadonlyMap<MemberId, UsageReport>,
+): Scene {
   const reportedUse = new Map<MemberId, number>();
-  const others = [...reports].flatMap(([member, { atMs, pools }]) =>
+  const reportedBlocks = [...reports].flatMap(([member, { atMs, pools }]) =>
     pools.flatMap((use) => {
       if (use.pool !== scene.name) return [];
       reportedUse.set(member, use.used);
-      const laid = known.get(use) ?? blocksOf(scene, use, { member, atMs });
-      known.set(use, laid);
-      return laid;
+      const blocks = layoutCache.get(use) ?? blocksOf(scene, use, { member, atMs });
+      layoutCache.set(use, blocks);
+      return blocks;
     }),
   );
-  return { ...scene, blocks: [...scene.blocks, ...others], reportedUse };
+  return { ...scene, blocks: [...scene.blocks, ...reportedBlocks], reportedUse };
 }
 
 function blocksOf(

@@ -1,8 +1,15 @@
 import { formatPrefix, prefixOf } from '@hedgerow/core/address';
 import { expect, test } from 'vitest';
 import type { Snapshot } from '../../src/api/map/snapshot.ts';
-import { closeUp, frameOf, lengthAt, maxScale, onMap, onScreen } from './camera.ts';
-import { areasAt, cellsOf, type Scene, sceneOf, sharesOf } from './scene.ts';
+import {
+  fitFrame,
+  mapToScreen,
+  maxScale,
+  screenToMap,
+  selectableLength,
+  zoomToRect,
+} from './camera.ts';
+import { areasAt, cellRects, type Scene, sceneOf, sharesOf } from './scene.ts';
 
 const piece = (owner: string) => ({ owner, version: 1, disputed: false });
 const snapshot: Snapshot = {
@@ -21,7 +28,7 @@ const snapshot: Snapshot = {
 };
 const scene = sceneOf(snapshot, 'default') as Scene;
 const size = { width: 1000, height: 800 };
-const frame = frameOf(scene.pool, size);
+const frame = fitFrame(scene.pool, size);
 
 test("the scene of a pool has only that pool's areas and blocks, and each member's share", () => {
   expect(sceneOf(snapshot, 'none')).toBeUndefined();
@@ -32,7 +39,7 @@ test("the scene of a pool has only that pool's areas and blocks, and each member
       ['birch', 0.75],
     ]),
   );
-  expect(cellsOf(scene, scene.blocks[0] as Scene['blocks'][0])).toHaveLength(64);
+  expect(cellRects(scene, scene.blocks[0] as Scene['blocks'][0])).toHaveLength(64);
 });
 
 test('areasAt returns the owned areas that overlap a prefix', () => {
@@ -42,18 +49,18 @@ test('areasAt returns the owned areas that overlap a prefix', () => {
 });
 
 test('the pointer selects longer prefixes as the user zooms in, down to single addresses', () => {
-  const lengths = [1, 3, 60].map((scale) => lengthAt(scene, frame, scale));
+  const lengths = [1, 3, 60].map((scale) => selectableLength(scene, frame, scale));
   expect(lengths).toEqual([26, 26, 32]);
-  expect(lengthAt({ ...scene, blockLength: 30 }, frame, 1)).toBe(28);
+  expect(selectableLength({ ...scene, blockLength: 30 }, frame, 1)).toBe(28);
 });
 
 test('a close-up centres the chosen block, and screen coordinates convert back to map coordinates', () => {
   const [block] = scene.blocks as [Scene['blocks'][0]];
-  const camera = closeUp(frame, size, block.rect, 0.5, maxScale(scene, frame));
-  const { x, y, height } = onScreen(frame, camera, block.rect);
+  const camera = zoomToRect(frame, size, block.rect, 0.5, maxScale(scene, frame));
+  const { x, y, height } = mapToScreen(frame, camera, block.rect);
   expect(y + height / 2).toBeCloseTo(400);
   expect(height).toBeCloseTo(400);
-  const point = onMap(frame, camera, x, y);
+  const point = screenToMap(frame, camera, x, y);
   expect(point.x).toBeCloseTo(block.rect.x, 9);
   expect(formatPrefix(block.prefix)).toBe(block.cidr);
 });

@@ -18,7 +18,7 @@ export interface Area {
   readonly owner: MemberId;
   readonly isDisputed: boolean;
   /** An id shared by consecutive pieces with the same owner, which touch on the map. */
-  readonly run: number;
+  readonly groupId: number;
 }
 
 /** A holding: one block that is or was in use, or a piece in reserve. */
@@ -50,46 +50,50 @@ export interface Scene {
 
 /** Lays out the named pool. Returns undefined if the snapshot has no such pool. */
 export function sceneOf(snapshot: Snapshot, name: string): Scene | undefined {
-  const about = snapshot.pools[name];
-  if (about === undefined) return undefined;
-  const pool = prefixOf(about.prefix);
+  const poolInfo = snapshot.pools[name];
+  if (poolInfo === undefined) return undefined;
+  const pool = prefixOf(poolInfo.prefix);
   const areas = areasOf(snapshot.pieces, name, pool);
   const blocks = Object.entries(snapshot.blocks).flatMap(([key, row]): Block[] => {
-    const { pool: where, prefix: cidr } = splitKey(key);
-    if (where !== name) return [];
+    const { pool: poolName, prefix: cidr } = splitKey(key);
+    if (poolName !== name) return [];
     const { use, closed: isClosed = false, used, size } = row;
     const prefix = prefixOf(cidr);
     return [{ prefix, cidr, rect: rectOf(pool, prefix), use, isClosed, used, size }];
   });
-  return { name, pool, blockLength: about.blockLength, areas, blocks };
+  return { name, pool, blockLength: poolInfo.blockLength, areas, blocks };
 }
 
 function areasOf(pieces: Snapshot['pieces'], name: string, pool: Prefix): readonly Area[] {
-  const own = Object.entries(pieces).flatMap(([key, piece]) => {
+  const poolPieces = Object.entries(pieces).flatMap(([key, piece]) => {
     const place = splitKey(key);
     return place.pool === name ? [{ ...piece, prefix: prefixOf(place.prefix) }] : [];
   });
-  own.sort((a, b) => comparePrefix(a.prefix, b.prefix));
-  let run = 0;
-  const areas = own.map(({ prefix, owner, disputed }, at) => {
-    if (own[at - 1]?.owner !== owner) run += 1;
-    return { prefix, rect: rectOf(pool, prefix), owner, isDisputed: disputed, run };
+  poolPieces.sort((a, b) => comparePrefix(a.prefix, b.prefix));
+  let groupId = 0;
+  const areas = poolPieces.map(({ prefix, owner, disputed }, at) => {
+    if (poolPieces[at - 1]?.owner !== owner) groupId += 1;
+    return { prefix, rect: rectOf(pool, prefix), owner, isDisputed: disputed, groupId };
   });
   return areas.sort((a, b) => (a.owner < b.owner ? -1 : a.owner > b.owner ? 1 : 0));
 }
 
 /** Returns the fraction of the pool that each member owns, from 0 to 1. Omits members that own nothing. */
 export function sharesOf({ pool, areas }: Scene): ReadonlyMap<MemberId, number> {
-  const whole = areaOf(rectOf(pool, pool));
+  const poolArea = areaOf(rectOf(pool, pool));
   const shares = new Map<MemberId, number>();
   for (const { owner, rect } of areas) {
-    shares.set(owner, (shares.get(owner) ?? 0) + areaOf(rect) / whole);
+    shares.set(owner, (shares.get(owner) ?? 0) + areaOf(rect) / poolArea);
   }
   return shares;
 }
 
 /** How many addresses of the pool a member has allocated; undefined if it has not reported. */
-export function usedBy(scene: Scene, { members }: Snapshot, member: MemberId): number | undefined {
+export function usedAddressCount(
+  scene: Scene,
+  { members }: Snapshot,
+  member: MemberId,
+): number | undefined {
   if (members[member]?.health !== 'here') return scene.reportedUse?.get(member);
   return scene.blocks.reduce(
     (sum, { reportedBy, used }) => (reportedBy === undefined ? sum + used : sum),
@@ -106,14 +110,14 @@ export function areasAt({ areas }: Scene, place: Prefix): readonly Area[] {
   return areas.filter(({ prefix }) => overlaps(prefix, place));
 }
 
-const cells = new WeakMap<Block, readonly Rect[]>();
+const cellRectCache = new WeakMap<Block, readonly Rect[]>();
 
 /** Where each address of a block lies. */
-export function cellsOf({ pool }: Scene, block: Block): readonly Rect[] {
-  const known = cells.get(block);
-  if (known !== undefined) return known;
+export function cellRects({ pool }: Scene, block: Block): readonly Rect[] {
+  const cached = cellRectCache.get(block);
+  if (cached !== undefined) return cached;
   const bits = bitsOf(block.prefix.family);
-  const made = Array.from(splitInto(block.prefix, bits), (address) => rectOf(pool, address));
-  cells.set(block, made);
-  return made;
+  const rects = Array.from(splitInto(block.prefix, bits), (address) => rectOf(pool, address));
+  cellRectCache.set(block, rects);
+  return rects;
 }

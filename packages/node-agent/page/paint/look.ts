@@ -11,12 +11,12 @@ export interface MapStyle {
   readonly font: string;
   /** Patterns over a member's colour: lines for cooldown or hold-down, a lattice for disputes, dots for unreachable. */
   readonly cooldownPattern: CanvasPattern | string;
-  readonly disputed: CanvasPattern | string;
-  readonly silent: CanvasPattern | string;
+  readonly disputedPattern: CanvasPattern | string;
+  readonly unreachablePattern: CanvasPattern | string;
 }
 
 /** The dark overlay colour of both themes, with the given opacity. */
-export const ink = (strength: number): string => `oklch(0.2 0.02 260 / ${strength})`;
+export const overlayColour = (opacity: number): string => `oklch(0.2 0.02 260 / ${opacity})`;
 
 /** Reads the style sheet as it is now. */
 export function readMapStyle(context: CanvasRenderingContext2D, theme: Theme): MapStyle {
@@ -30,20 +30,20 @@ export function readMapStyle(context: CanvasRenderingContext2D, theme: Theme): M
     alarm,
     highlight: read('--mark'),
     font: read('--font'),
-    cooldownPattern: patternOf(context, ink(0.5), (tile) => {
+    cooldownPattern: createPattern(context, overlayColour(0.5), (tile) => {
       tile.moveTo(-2, 6);
       tile.lineTo(6, -2);
       tile.moveTo(2, 10);
       tile.lineTo(10, 2);
     }),
-    disputed: patternOf(context, alarm, (tile) => {
+    disputedPattern: createPattern(context, alarm, (tile) => {
       tile.lineWidth = 0.9;
       tile.moveTo(0, 0);
       tile.lineTo(8, 8);
       tile.moveTo(8, 0);
       tile.lineTo(0, 8);
     }),
-    silent: patternOf(context, ink(0.45), (tile) => {
+    unreachablePattern: createPattern(context, overlayColour(0.45), (tile) => {
       for (const [x, y] of [
         [1, 2],
         [5, 6],
@@ -57,7 +57,7 @@ export function readMapStyle(context: CanvasRenderingContext2D, theme: Theme): M
 
 const tileSize = 8;
 
-function patternOf(
+function createPattern(
   context: CanvasRenderingContext2D,
   colour: string,
   draw: (tile: CanvasRenderingContext2D) => void,

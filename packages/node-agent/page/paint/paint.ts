@@ -1,16 +1,16 @@
 /** Draws the map. Omits details when zoomed out, so that frames stay fast with 10,000 blocks. */
-import { isVisible, onScreen } from '../map/camera.ts';
+import { isVisible, mapToScreen } from '../map/camera.ts';
 import { colourOf } from '../map/colours.ts';
 import { type Rect, rectOf } from '../map/hilbert.ts';
 import { paintBlocks } from './blocks.ts';
-import { ink } from './look.ts';
+import { overlayColour } from './look.ts';
 import { paintNames } from './names.ts';
-import type { Picture, Seen } from './picture.ts';
+import type { Picture, VisibleArea } from './picture.ts';
 
 /** How long an outline takes to fade out before it expires. */
 const fadeMs = 3000;
 /** The smallest spacing, in pixels, at which the grid is drawn. */
-const minStep = 12;
+const minGridSpacing = 12;
 
 /** Redraws the whole map. `scale`: device pixels per CSS pixel. */
 export function paint(context: CanvasRenderingContext2D, picture: Picture, scale: number): void {
@@ -18,22 +18,22 @@ export function paint(context: CanvasRenderingContext2D, picture: Picture, scale
   context.setTransform(scale, 0, 0, scale, 0, 0);
   context.fillStyle = style.background;
   context.fillRect(0, 0, size.width, size.height);
-  const seen = seenAreas(picture);
-  paintAreas(context, picture, seen);
+  const visibleAreas = findVisibleAreas(picture);
+  paintAreas(context, picture, visibleAreas);
   paintGrid(context, picture);
   paintBlocks(context, picture);
-  paintDisputes(context, picture, seen);
-  paintNames(context, picture, seen);
+  paintDisputes(context, picture, visibleAreas);
+  paintNames(context, picture, visibleAreas);
   paintHighlights(context, picture);
 }
 
-function seenAreas({ scene, frame, camera, size }: Picture): readonly Seen[] {
-  const seen: Seen[] = [];
+function findVisibleAreas({ scene, frame, camera, size }: Picture): readonly VisibleArea[] {
+  const visibleAreas: VisibleArea[] = [];
   for (const area of scene.areas) {
-    const at = onScreen(frame, camera, area.rect);
-    if (isVisible(at, size)) seen.push({ area, at });
+    const screenRect = mapToScreen(frame, camera, area.rect);
+    if (isVisible(screenRect, size)) visibleAreas.push({ area, screenRect });
   }
-  return seen;
+  return visibleAreas;
 }
 
 /**
@@ -42,38 +42,38 @@ function seenAreas({ scene, frame, camera, size }: Picture): readonly Seen[] {
  */
 function paintAreas(
   context: CanvasRenderingContext2D,
-  { style, colours, chosen, isSilent }: Picture,
-  seen: readonly Seen[],
+  { style, colours, selectedMember, isUnreachable }: Picture,
+  visibleAreas: readonly VisibleArea[],
 ): void {
-  for (let from = 0; from < seen.length; ) {
-    const { owner = '' } = seen[from]?.area ?? {};
+  for (let from = 0; from < visibleAreas.length; ) {
+    const { owner = '' } = visibleAreas[from]?.area ?? {};
     let to = from;
-    while (seen[to]?.area.owner === owner) to += 1;
-    const own = seen.slice(from, to);
+    while (visibleAreas[to]?.area.owner === owner) to += 1;
+    const ownerAreas = visibleAreas.slice(from, to);
     from = to;
     context.fillStyle = style.background;
-    for (const { at } of own) fill(context, at, lineOf(at));
-    context.globalAlpha = chosen === undefined || chosen === owner ? 1 : 0.2;
+    for (const { screenRect } of ownerAreas) fill(context, screenRect, borderWidth(screenRect));
+    context.globalAlpha = selectedMember === undefined || selectedMember === owner ? 1 : 0.2;
     context.fillStyle = colourOf(colours, owner, style.theme);
-    for (const { at } of own) fill(context, at, 0);
-    context.fillStyle = style.silent;
-    if (isSilent(owner)) for (const { at } of own) fill(context, at, 0);
+    for (const { screenRect } of ownerAreas) fill(context, screenRect, 0);
+    context.fillStyle = style.unreachablePattern;
+    if (isUnreachable(owner)) for (const { screenRect } of ownerAreas) fill(context, screenRect, 0);
     context.globalAlpha = 1;
   }
 }
 
 /** The width of an area's border. It is thinner for small areas, which it would otherwise hide. */
-function lineOf({ width, height }: Rect): number {
+function borderWidth({ width, height }: Rect): number {
   return Math.min(1.5, Math.min(width, height) / 8);
 }
 
-/** Fills a rectangle, enlarged by `more` pixels on each side. */
+/** Fills a rectangle, enlarged by `padding` pixels on each side. */
 function fill(
   context: CanvasRenderingContext2D,
   { x, y, width, height }: Rect,
-  more: number,
+  padding: number,
 ): void {
-  context.fillRect(x - more, y - more, width + 2 * more, height + 2 * more);
+  context.fillRect(x - padding, y - padding, width + 2 * padding, height + 2 * padding);
 }
 
 /** Lines between blocks, as long as they are far enough from each other. */
@@ -84,11 +84,11 @@ function paintGrid(
   const { pool, blockLength } = scene;
   const block = rectOf(pool, { ...pool, length: blockLength });
   const step = Math.max(block.width, block.height) * frame.unit * camera.k;
-  if (step < minStep) return;
-  const { x, y, width, height } = onScreen(frame, camera, rectOf(pool, pool));
+  if (step < minGridSpacing) return;
+  const { x, y, width, height } = mapToScreen(frame, camera, rectOf(pool, pool));
   const [right, bottom] = [Math.min(x + width, size.width), Math.min(y + height, size.height)];
   const [left, top] = [Math.max(x, 0), Math.max(y, 0)];
-  context.fillStyle = ink(0.12);
+  context.fillStyle = overlayColour(0.12);
   for (let at = x + step * Math.max(1, Math.ceil(-x / step)); at < right - 1; at += step) {
     context.fillRect(Math.round(at), top, 1, bottom - top);
   }
@@ -100,15 +100,15 @@ function paintGrid(
 function paintDisputes(
   context: CanvasRenderingContext2D,
   { style }: Picture,
-  seen: readonly Seen[],
+  visibleAreas: readonly VisibleArea[],
 ): void {
-  for (const { area, at } of seen) {
+  for (const { area, screenRect } of visibleAreas) {
     if (!area.isDisputed) continue;
-    context.fillStyle = style.disputed;
-    fill(context, at, 0);
+    context.fillStyle = style.disputedPattern;
+    fill(context, screenRect, 0);
     context.strokeStyle = style.alarm;
     context.lineWidth = 2;
-    outline(context, at, 2);
+    outline(context, screenRect, 2);
   }
 }
 
@@ -117,23 +117,26 @@ function paintHighlights(
   { highlights, frame, camera, style }: Picture,
 ): void {
   for (const { rect, kind, untilMs = Number.POSITIVE_INFINITY } of highlights) {
-    const at = onScreen(frame, camera, rect);
+    const screenRect = mapToScreen(frame, camera, rect);
     context.globalAlpha = Math.min(1, Math.max(0, (untilMs - Date.now()) / fadeMs));
     // Two contrasting lines, one within the other, are visible on every colour.
     context.strokeStyle = style.background;
     context.lineWidth = kind === 'pointer' ? 3 : 5;
-    outline(context, at, 0);
+    outline(context, screenRect, 0);
     context.strokeStyle = kind === 'fresh' ? style.highlight : style.text;
     context.lineWidth = kind === 'pointer' ? 1 : 2;
     if (kind === 'pin') context.setLineDash([3, 2]);
-    outline(context, at, 0);
+    outline(context, screenRect, 0);
     context.setLineDash([]);
   }
   context.globalAlpha = 1;
 }
 
 /** Outlines a rectangle, at a size of at least 4 pixels so that it stays visible. */
-function outline(context: CanvasRenderingContext2D, at: Rect, inset: number): void {
-  const [width, height] = [Math.max(at.width - inset, 4), Math.max(at.height - inset, 4)];
-  context.strokeRect(at.x + inset / 2, at.y + inset / 2, width, height);
+function outline(context: CanvasRenderingContext2D, screenRect: Rect, inset: number): void {
+  const [width, height] = [
+    Math.max(screenRect.width - inset, 4),
+    Math.max(screenRect.height - inset, 4),
+  ];
+  context.strokeRect(screenRect.x + inset / 2, screenRect.y + inset / 2, width, height);
 }

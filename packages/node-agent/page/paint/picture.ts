@@ -17,13 +17,13 @@ export interface Picture {
   readonly camera: Transform;
   /** A member's display name. */
   nameOf(member: MemberId): string;
-  isSilent(member: MemberId): boolean;
+  isUnreachable(member: MemberId): boolean;
   /** True for the node whose agent serves the page. */
-  isHere(member: MemberId): boolean;
+  isLocal(member: MemberId): boolean;
   /** The addresses of a block. Undefined until they are fetched, and always for other nodes' blocks. */
   cellsIn(block: Block): readonly Cell[] | undefined;
   /** The selected member. All others are faded. */
-  readonly chosen: MemberId | undefined;
+  readonly selectedMember: MemberId | undefined;
   readonly highlights: readonly Highlight[];
 }
 
@@ -37,9 +37,9 @@ export interface Cell {
 }
 
 /** An area with its place on the screen. */
-export interface Seen {
+export interface VisibleArea {
   readonly area: Area;
-  readonly at: Rect;
+  readonly screenRect: Rect;
 }
 
 /** An outline that highlights a prefix on the map. */

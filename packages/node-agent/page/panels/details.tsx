@@ -2,10 +2,17 @@
 import { bitsOf, type Prefix } from '@hedgerow/core/address';
 import type { MemberId } from '@hedgerow/core/crypto';
 import type { Snapshot } from '../../src/api/map/snapshot.ts';
-import { areasAt, usedBy } from '../map/scene.ts';
+import { areasAt, usedAddressCount } from '../map/scene.ts';
 import type { MapProps } from '../types.ts';
 import { nameOf } from '../words/names.ts';
-import { blockAt, blocksIn, ownersAt, placeText, sumText, useText } from '../words/place.ts';
+import {
+  blockAt,
+  blocksIn,
+  ownersAt,
+  prefixText,
+  totalUsageText,
+  usageText,
+} from '../words/place.ts';
 import { Age } from './age.tsx';
 import { AllHolders, OneHolder } from './holders.tsx';
 import { Swatch } from './swatch.tsx';
@@ -16,7 +23,7 @@ type Props = Pick<MapProps, 'scene' | 'snapshot' | 'choice' | 'onChoose' | 'isPa
 const maxOwners = 8;
 
 /** Explains why no usage is shown for a prefix. */
-function whyNotKnown({ members }: Snapshot, owners: readonly MemberId[], isPast: boolean): string {
+function noUsageText({ members }: Snapshot, owners: readonly MemberId[], isPast: boolean): string {
   if (owners.every((owner) => members[owner]?.health === 'here')) return 'No open blocks.';
   if (isPast) return 'Unknown: the timeline does not record the usage of other hosts.';
   const isReachable = owners.some((owner) => members[owner]?.health === 'heard');
@@ -26,11 +33,11 @@ function whyNotKnown({ members }: Snapshot, owners: readonly MemberId[], isPast:
 
 export function Details(props: Props) {
   const { place, member } = props.choice;
-  if (place !== undefined) return <PlaceDetails {...props} place={place} />;
+  if (place !== undefined) return <PrefixDetails {...props} place={place} />;
   return member === undefined ? null : <MemberDetails {...props} member={member} />;
 }
 
-function PlaceDetails({
+function PrefixDetails({
   scene,
   snapshot,
   onChoose,
@@ -43,7 +50,7 @@ function PlaceDetails({
   const isDisputed = areasAt(scene, place).some((area) => area.isDisputed);
   return (
     <section class="details" aria-label="Selection">
-      <Head title={placeText(place)} onClose={() => onChoose({})} />
+      <PanelHeader title={prefixText(place)} onClose={() => onChoose({})} />
       <dl>
         <dt>Owner</dt>
         <dd>
@@ -62,7 +69,7 @@ function PlaceDetails({
             <dt>Block</dt>
             <dd>
               {place.length > block.prefix.length ? `${block.cidr}, ` : ''}
-              {useText(block)}
+              {usageText(block)}
               <Age reportedBy={block.reportedBy} />
             </dd>
           </>
@@ -70,11 +77,13 @@ function PlaceDetails({
         {block === undefined && owners.length > 0 && (
           <>
             <dt>Usage</dt>
-            <dd>{sumText(blocksIn(scene, place)) || whyNotKnown(snapshot, owners, isPast)}</dd>
+            <dd>
+              {totalUsageText(blocksIn(scene, place)) || noUsageText(snapshot, owners, isPast)}
+            </dd>
           </>
         )}
       </dl>
-      {!isPast && isAddress && <OneHolder block={block} address={placeText(place)} />}
+      {!isPast && isAddress && <OneHolder block={block} address={prefixText(place)} />}
       {!isPast && !isAddress && block?.use === 'committed' && block.reportedBy === undefined && (
         <AllHolders block={block} />
       )}
@@ -90,14 +99,14 @@ function MemberDetails({
 }: Props & { readonly member: MemberId }) {
   const row = snapshot.members[member];
   const pieces = scene.areas.filter(({ owner }) => owner === member).length;
-  const isHere = row?.health === 'here';
+  const isLocal = row?.health === 'here';
   const blocks = scene.blocks.filter(({ reportedBy }) =>
-    reportedBy ? reportedBy.member === member : isHere,
+    reportedBy ? reportedBy.member === member : isLocal,
   );
   const guardians = row?.guardians;
   return (
     <section class="details" aria-label="Selection">
-      <Head title={nameOf(snapshot, member)} onClose={() => onChoose({})} />
+      <PanelHeader title={nameOf(snapshot, member)} onClose={() => onChoose({})} />
       <dl>
         <dt>ID</dt>
         <dd class="id">{member}</dd>
@@ -113,8 +122,10 @@ function MemberDetails({
         </dd>
         <dt>Usage</dt>
         <dd>
-          {sumText(blocks) ||
-            (usedBy(scene, snapshot, member) === undefined ? 'unknown' : 'no open blocks')}
+          {totalUsageText(blocks) ||
+            (usedAddressCount(scene, snapshot, member) === undefined
+              ? 'unknown'
+              : 'no open blocks')}
           <Age reportedBy={blocks[0]?.reportedBy} />
         </dd>
         <dt>Guardians</dt>
@@ -128,7 +139,7 @@ function MemberDetails({
   );
 }
 
-function Head({ title, onClose }: { readonly title: string; readonly onClose: () => void }) {
+function PanelHeader({ title, onClose }: { readonly title: string; readonly onClose: () => void }) {
   return (
     <h2>
       <span>{title}</span>

@@ -3,7 +3,7 @@ import { prefixOf } from '@hedgerow/core/address';
 import { riskOf } from '@hedgerow/core/internal/diagnostics';
 import type { Snapshot } from '../../src/api/map/snapshot.ts';
 import type { JournalEntry } from '../../src/contract/journal.ts';
-import type { Found } from '../words/find.ts';
+import type { SearchResult } from '../words/find.ts';
 import { clockText } from '../words/names.ts';
 
 interface Props {
@@ -11,15 +11,24 @@ interface Props {
   /** Show only the events up to this time. Undefined shows all. */
   readonly untilMs: number | undefined;
   readonly snapshot: Snapshot;
-  readonly onGo: (found: Found) => void;
+  readonly onNavigate: (target: SearchResult) => void;
 }
 
 /** The most events that the list shows. */
 const maxEvents = 100;
 
-const signs: Readonly<Record<JournalEntry['level'], string>> = { info: '', warn: '▲', error: '■' };
+const levelSymbols: Readonly<Record<JournalEntry['level'], string>> = {
+  info: '',
+  warn: '▲',
+  error: '■',
+};
 
-export function Events({ entries, untilMs = Number.POSITIVE_INFINITY, snapshot, onGo }: Props) {
+export function Events({
+  entries,
+  untilMs = Number.POSITIVE_INFINITY,
+  snapshot,
+  onNavigate,
+}: Props) {
   const shown = entries
     .filter(({ time }) => Date.parse(time) <= untilMs)
     .slice(-maxEvents)
@@ -31,8 +40,10 @@ export function Events({ entries, untilMs = Number.POSITIVE_INFINITY, snapshot, 
         {shown.map((entry) => (
           <li key={entry.number} class={entry.isOver === true ? 'over' : entry.level}>
             <time dateTime={entry.time}>{clockText(entry.time, true)}</time>
-            <span aria-hidden="true">{entry.isOver === true ? '✓' : signs[entry.level]}</span>
-            <EventMessage entry={entry} snapshot={snapshot} onGo={onGo} />
+            <span aria-hidden="true">
+              {entry.isOver === true ? '✓' : levelSymbols[entry.level]}
+            </span>
+            <EventMessage entry={entry} snapshot={snapshot} onNavigate={onNavigate} />
           </li>
         ))}
       </ol>
@@ -52,14 +63,14 @@ function withRisk({ code, diagnostic = '', cause = '', message }: JournalEntry):
 function EventMessage({
   entry,
   snapshot,
-  onGo,
-}: Pick<Props, 'snapshot' | 'onGo'> & { readonly entry: JournalEntry }) {
+  onNavigate,
+}: Pick<Props, 'snapshot' | 'onNavigate'> & { readonly entry: JournalEntry }) {
   const { pool = '', prefix } = entry;
   const message = withRisk(entry);
   if (prefix === undefined || snapshot.pools[pool] === undefined) return <span>{message}</span>;
-  const found = { title: message, about: '', place: { pool, prefix: prefixOf(prefix) } };
+  const target = { title: message, description: '', place: { pool, prefix: prefixOf(prefix) } };
   return (
-    <button type="button" onClick={() => onGo(found)}>
+    <button type="button" onClick={() => onNavigate(target)}>
       {message}
     </button>
   );

@@ -2,20 +2,20 @@
 import type { BlockReport } from '../../src/contract/addresses.ts';
 import type { ClusterAddressDetail } from '../../src/contract/clusterView.ts';
 import { missingMemberText } from '../../src/contract/clusterWords.ts';
-import { useAnswer } from '../feed/ask.ts';
+import { useFetch } from '../feed/ask.ts';
 import type { Block } from '../map/scene.ts';
 
 export function AllHolders({ block }: { readonly block: Block }) {
-  const report = useAnswer<BlockReport>(
+  const report = useFetch<BlockReport>(
     `v1/block?block=${encodeURIComponent(block.cidr)}`,
     block.used,
   );
-  const held = report?.addresses.filter(({ state }) => state === 'used') ?? [];
-  if (held.length === 0) return null;
+  const usedAddresses = report?.addresses.filter(({ state }) => state === 'used') ?? [];
+  if (usedAddresses.length === 0) return null;
   return (
     <table class="holders">
       <tbody>
-        {held.map(({ address, holder }) => (
+        {usedAddresses.map(({ address, holder }) => (
           <tr key={address}>
             <th scope="row">{address}</th>
             <td title={holder?.container}>{holder?.pod ?? holder?.container}</td>
@@ -29,7 +29,7 @@ export function AllHolders({ block }: { readonly block: Block }) {
 
 export function OneHolder({ block, address }: { block: Block | undefined; address: string }) {
   const path = `v1/cluster/address?address=${encodeURIComponent(address)}`;
-  const detail = useAnswer<ClusterAddressDetail>(path, block?.used);
+  const detail = useFetch<ClusterAddressDetail>(path, block?.used);
   if (detail?.owner === undefined) return null;
   const { holder, reserved, restLeftMs, missing } = detail;
   if (missing) return <p>Holder unknown: {missingMemberText(missing)}.</p>;

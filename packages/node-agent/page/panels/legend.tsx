@@ -1,6 +1,6 @@
 /** The map's legend. Blocks whose owner reports no usage are drawn plain. */
 
-const signs = [
+const legendItems = [
   ['used', 'in use'],
   ['free', 'free'],
   ['plain', 'reserve or unknown'],
@@ -14,9 +14,9 @@ const signs = [
 export function Legend() {
   return (
     <ul class="legend">
-      {signs.map(([sign, label]) => (
-        <li key={sign}>
-          <i class={`sign ${sign}`} />
+      {legendItems.map(([className, label]) => (
+        <li key={className}>
+          <i class={`sign ${className}`} />
           {label}
         </li>
       ))}

@@ -2,19 +2,19 @@
 import type { MemberId } from '@hedgerow/core/crypto';
 import { useMemo } from 'preact/hooks';
 import type { MemberRow, Snapshot } from '../../src/api/map/snapshot.ts';
-import { type Scene, sharesOf, usedBy } from '../map/scene.ts';
-import type { Choice } from '../types.ts';
+import { type Scene, sharesOf, usedAddressCount } from '../map/scene.ts';
+import type { MapSelection } from '../types.ts';
 import { nameOf, percentText } from '../words/names.ts';
 import { Swatch } from './swatch.tsx';
 
 interface Props {
   readonly scene: Scene;
   readonly snapshot: Snapshot;
-  readonly chosen: MemberId | undefined;
-  readonly onChoose: (choice: Choice) => void;
+  readonly selectedMember: MemberId | undefined;
+  readonly onChoose: (choice: MapSelection) => void;
 }
 
-const healths: Readonly<Record<MemberRow['health'], readonly [string, string]>> = {
+const healthLabels: Readonly<Record<MemberRow['health'], readonly [string, string]>> = {
   here: ['◆', 'this host'],
   heard: ['●', 'reachable'],
   silent: ['○', 'unreachable'],
@@ -22,9 +22,9 @@ const healths: Readonly<Record<MemberRow['health'], readonly [string, string]>> 
   apart: ['·', 'no direct link'],
 };
 
-export function Members({ scene, snapshot, chosen, onChoose }: Props) {
+export function Members({ scene, snapshot, selectedMember, onChoose }: Props) {
   const shares = useMemo(() => sharesOf(scene), [scene]);
-  const members = useMemo(() => inOrder(snapshot, [...shares.keys()]), [snapshot, shares]);
+  const members = useMemo(() => sortMembers(snapshot, [...shares.keys()]), [snapshot, shares]);
   return (
     <section class="members">
       <h2>
@@ -48,13 +48,13 @@ export function Members({ scene, snapshot, chosen, onChoose }: Props) {
         </thead>
         <tbody>
           {members.map((member) => (
-            <tr key={member} aria-selected={member === chosen}>
+            <tr key={member} aria-selected={member === selectedMember}>
               <th scope="row">
                 <button
                   type="button"
                   title={member}
-                  aria-pressed={member === chosen}
-                  onClick={() => onChoose(member === chosen ? {} : { member })}
+                  aria-pressed={member === selectedMember}
+                  onClick={() => onChoose(member === selectedMember ? {} : { member })}
                 >
                   <Swatch member={member} />
                   {nameOf(snapshot, member)}
@@ -63,7 +63,7 @@ export function Members({ scene, snapshot, chosen, onChoose }: Props) {
               <Health member={snapshot.members[member]} />
               <Guardians snapshot={snapshot} member={member} />
               <td class="share">{percentText(shares.get(member) ?? 0)}</td>
-              <InUse count={usedBy(scene, snapshot, member)} />
+              <InUse count={usedAddressCount(scene, snapshot, member)} />
             </tr>
           ))}
         </tbody>
@@ -81,10 +81,10 @@ function InUse({ count }: { readonly count: number | undefined }) {
 }
 
 function Health({ member }: { readonly member: MemberRow | undefined }) {
-  const [sign, label] = healths[member?.health ?? 'gone'];
+  const [symbol, label] = healthLabels[member?.health ?? 'gone'];
   return (
     <td class={`health ${member?.health ?? 'gone'}`}>
-      <span aria-hidden="true">{sign}</span> {label}
+      <span aria-hidden="true">{symbol}</span> {label}
       {member?.health === 'gone' && ', still running'}
     </td>
   );
@@ -120,15 +120,15 @@ function isReachable({ members }: Snapshot, member: MemberId): boolean {
   return health === 'heard' || health === 'here' || health === 'apart';
 }
 
-const ranks: readonly MemberRow['health'][] = ['here', 'silent', 'gone', 'heard', 'apart'];
+const healthOrder: readonly MemberRow['health'][] = ['here', 'silent', 'gone', 'heard', 'apart'];
 
 /**
  * Sorts this node first, then unreachable and removed members, then the rest by name. Includes owners that are no
  * longer members.
  */
-function inOrder(snapshot: Snapshot, owners: readonly MemberId[]): readonly MemberId[] {
+function sortMembers(snapshot: Snapshot, owners: readonly MemberId[]): readonly MemberId[] {
   const rank = (member: MemberId): string =>
-    `${ranks.indexOf(snapshot.members[member]?.health ?? 'gone')} ${nameOf(snapshot, member)} ${member}`;
+    `${healthOrder.indexOf(snapshot.members[member]?.health ?? 'gone')} ${nameOf(snapshot, member)} ${member}`;
   const all = [...new Set([...Object.keys(snapshot.members), ...owners])];
   return all.sort((a, b) => (rank(a) < rank(b) ? -1 : 1));
 }

@@ -14,20 +14,25 @@ export function Notices({ snapshot }: { readonly snapshot: Snapshot }) {
   const notices = rows.filter((row): row is [string, Notice] => row[1].kind !== 'recovery');
   const plan = Object.values(snapshot.notices).find((row) => row.kind === 'recovery');
   const alarms = notices.filter(([, { kind }]) => kind === 'alarm');
-  const silent = Object.keys(snapshot.members).filter(
+  const unreachable = Object.keys(snapshot.members).filter(
     (member) => snapshot.members[member]?.health === 'silent',
   );
   // Connection errors appear inside the notice about unreachable members.
-  const isReason = ({ code }: Notice): boolean => code === 'connection' && silent.length > 0;
-  const reasons = notices.flatMap(([, notice]) => (isReason(notice) ? [notice.message] : []));
-  const others = notices.filter(([, notice]) => notice.kind !== 'alarm' && !isReason(notice));
+  const isConnectionError = ({ code }: Notice): boolean =>
+    code === 'connection' && unreachable.length > 0;
+  const reasons = notices.flatMap(([, notice]) =>
+    isConnectionError(notice) ? [notice.message] : [],
+  );
+  const others = notices.filter(
+    ([, notice]) => notice.kind !== 'alarm' && !isConnectionError(notice),
+  );
   return (
     <section class="notices" aria-label="Notices">
       {alarms.map(([key, notice]) => (
         <Alarm key={key} {...notice} />
       ))}
-      {silent.length > 0 && (
-        <UnreachableNotice snapshot={snapshot} silent={silent} reasons={reasons} />
+      {unreachable.length > 0 && (
+        <UnreachableNotice snapshot={snapshot} unreachable={unreachable} reasons={reasons} />
       )}
       {others.map(([key, notice]) => (
         <Note key={key} {...notice} />
@@ -115,21 +120,21 @@ const [maxNames, maxReasons] = [6, 2];
 
 interface UnreachableProps {
   readonly snapshot: Snapshot;
-  readonly silent: readonly MemberId[];
+  readonly unreachable: readonly MemberId[];
   readonly reasons: readonly string[];
 }
 
 /** The notice about unreachable members. This node cannot tell whether they are off or partitioned from it. */
-function UnreachableNotice({ snapshot, silent, reasons }: UnreachableProps) {
+function UnreachableNotice({ snapshot, unreachable, reasons }: UnreachableProps) {
   const { members } = snapshot;
   const reachableCount = Object.values(members).filter(({ health }) => health === 'heard').length;
-  const names = silent.slice(0, maxNames).map((member) => {
+  const names = unreachable.slice(0, maxNames).map((member) => {
     const since = members[member]?.silentSince;
     const name = nameOf(snapshot, member);
     return since === undefined ? name : `${name} (last contact ${clockText(since)})`;
   });
-  if (silent.length > maxNames) names.push(`${silent.length - maxNames} more`);
-  const count = `${plural(silent.length, 'host')} unreachable`;
+  if (unreachable.length > maxNames) names.push(`${unreachable.length - maxNames} more`);
+  const count = `${plural(unreachable.length, 'host')} unreachable`;
   return (
     <article class="unheard">
       <h3>{reachableCount === 0 ? 'All other hosts are unreachable' : count}</h3>

@@ -12,21 +12,21 @@ export function Pins({ snapshot, pool }: { readonly snapshot: Snapshot; readonly
     .map((pin) => ({ ...pin, blocks: pin.blocks.filter((block) => block.pool === pool) }))
     .filter(({ blocks }) => blocks.length > 0);
   if (pins.length === 0) return null;
-  const isOfPeer = (pin: PinRow): boolean =>
+  const isPeerPin = (pin: PinRow): boolean =>
     !('command' in pin) && snapshot.members[pin.member]?.health !== 'here';
-  const ofPeers = pins.filter(isOfPeer);
+  const peerPins = pins.filter(isPeerPin);
   return (
     <section class="pins">
       <h2>Pinned blocks</h2>
       {pins
-        .filter((pin) => !isOfPeer(pin))
+        .filter((pin) => !isPeerPin(pin))
         .map((pin) => (
           <Pin key={pin.member} pin={pin} />
         ))}
-      {ofPeers.length > 0 && (
-        <details open={ofPeers.length <= maxExpandedPins}>
-          <summary>Pinned by {plural(ofPeers.length, 'other host')}</summary>
-          {ofPeers.map((pin) => (
+      {peerPins.length > 0 && (
+        <details open={peerPins.length <= maxExpandedPins}>
+          <summary>Pinned by {plural(peerPins.length, 'other host')}</summary>
+          {peerPins.map((pin) => (
             <p key={pin.member}>
               {nameOf(snapshot, pin.member)}: {prefixesOf(pin)}
             </p>

@@ -3,41 +3,41 @@ import { useRef, useState } from 'preact/hooks';
 import type { Snapshot } from '../../src/api/map/snapshot.ts';
 import { formatList } from '../../src/support/text.ts';
 import { useMatches } from '../feed/useMatches.ts';
-import { type Found, find } from '../words/find.ts';
+import { find, type SearchResult } from '../words/find.ts';
 import { useKeys } from './useKeys.ts';
 
 interface Props {
   readonly snapshot: Snapshot;
-  readonly onGo: (found: Found) => void;
+  readonly onNavigate: (found: SearchResult) => void;
 }
 
-export function Search({ snapshot, onGo }: Props) {
+export function Search({ snapshot, onNavigate }: Props) {
   const [text, setText] = useState('');
-  const [at, setAt] = useState(0);
-  const { held, problems, searched } = useMatches(text.trim());
+  const [activeIndex, setActiveIndex] = useState(0);
+  const { allocations, problems, completedQuery } = useMatches(text.trim());
   const field = useRef<HTMLInputElement>(null);
   useKeys((key) => {
     if (key === '/') field.current?.focus();
     return key === '/';
   });
-  const found = find(
+  const results = find(
     text,
     { ...snapshot, pools: { ...snapshot.pools, ...snapshot.durablePools } },
-    held,
+    allocations,
   );
-  const chosen = Math.min(at, found.length - 1);
+  const selectedIndex = Math.min(activeIndex, results.length - 1);
 
-  function go(target: Found | undefined): void {
+  function navigate(target: SearchResult | undefined): void {
     if (target === undefined) return;
-    onGo(target);
+    onNavigate(target);
     close();
   }
 
-  function note(): string {
+  function statusText(): string {
     if (text.trim() === '') return '';
-    if (searched !== text.trim()) return 'Searching all hosts…';
+    if (completedQuery !== text.trim()) return 'Searching all hosts…';
     if (problems.length > 0) return `Incomplete: ${formatList(problems)}.`;
-    return found.length === 0 ? 'No matches.' : '';
+    return results.length === 0 ? 'No matches.' : '';
   }
 
   function close(): void {
@@ -47,8 +47,9 @@ export function Search({ snapshot, onGo }: Props) {
 
   function onKey(event: KeyboardEvent): void {
     const step = { ArrowDown: 1, ArrowUp: -1 }[event.key];
-    if (step !== undefined) setAt(Math.max(0, Math.min(chosen + step, found.length - 1)));
-    else if (event.key === 'Enter') go(found[chosen]);
+    if (step !== undefined)
+      setActiveIndex(Math.max(0, Math.min(selectedIndex + step, results.length - 1)));
+    else if (event.key === 'Enter') navigate(results[selectedIndex]);
     else if (event.key === 'Escape') close();
     else return;
     event.preventDefault();
@@ -61,46 +62,51 @@ export function Search({ snapshot, onGo }: Props) {
         type="text"
         role="combobox"
         aria-label="Search"
-        aria-expanded={found.length > 0}
+        aria-expanded={results.length > 0}
         aria-controls="found"
-        aria-activedescendant={found.length > 0 ? `found-${chosen}` : undefined}
+        aria-activedescendant={results.length > 0 ? `found-${selectedIndex}` : undefined}
         placeholder="Search for an address, container or host"
         value={text}
         onInput={({ currentTarget }) => {
           setText(currentTarget.value);
-          setAt(0);
+          setActiveIndex(0);
         }}
         onKeyDown={onKey}
       />
       <kbd>/</kbd>
-      <Hits found={found} chosen={chosen} note={note()} onGo={go} />
+      <Hits
+        results={results}
+        selectedIndex={selectedIndex}
+        note={statusText()}
+        onNavigate={navigate}
+      />
     </search>
   );
 }
 
 interface HitsProps {
-  readonly found: readonly Found[];
-  readonly chosen: number;
+  readonly results: readonly SearchResult[];
+  readonly selectedIndex: number;
   readonly note: string;
-  readonly onGo: (found: Found) => void;
+  readonly onNavigate: (found: SearchResult) => void;
 }
 
-function Hits({ found, chosen, note, onGo }: HitsProps) {
+function Hits({ results, selectedIndex, note, onNavigate }: HitsProps) {
   return (
-    <div id="found" class="found" role="listbox" hidden={found.length === 0 && note === ''}>
-      {found.map((each, at) => (
+    <div id="found" class="found" role="listbox" hidden={results.length === 0 && note === ''}>
+      {results.map((each, at) => (
         <button
-          key={`${each.title} ${each.about}`}
+          key={`${each.title} ${each.description}`}
           type="button"
           role="option"
           id={`found-${at}`}
-          aria-selected={at === chosen}
+          aria-selected={at === selectedIndex}
           tabIndex={-1}
           // Prevent the default action, which would blur the search field and hide this list before the click.
           onPointerDown={(event) => event.preventDefault()}
-          onClick={() => onGo(each)}
+          onClick={() => onNavigate(each)}
         >
-          <b>{each.title}</b> {each.about}
+          <b>{each.title}</b> {each.description}
         </button>
       ))}
       {note !== '' && <p>{note}</p>}

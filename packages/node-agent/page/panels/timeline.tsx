@@ -9,7 +9,7 @@ interface Props {
   readonly nowMs: number;
   /** The moment that is shown; undefined for now. */
   readonly atMs: number | undefined;
-  readonly onAt: (atMs: number | undefined) => void;
+  readonly onSeek: (atMs: number | undefined) => void;
 }
 
 const minuteMs = 60_000;
@@ -17,19 +17,19 @@ const minutes = retentionMs / minuteMs;
 /** The replay speed (one hour in 30 s), and the interval between its frames. */
 const [replaySpeed, stepMs] = [120, 80];
 
-export function Timeline({ past, nowMs, atMs, onAt }: Props) {
-  const [isPlaying, play] = useState(false);
+export function Timeline({ past, nowMs, atMs, onSeek }: Props) {
+  const [isPlaying, setPlaying] = useState(false);
   const startMs = Math.max(past.startMs, nowMs - retentionMs);
-  const next = useRef<() => void>(() => {});
-  next.current = () => {
-    const to = (atMs ?? startMs) + stepMs * replaySpeed;
-    if (to < nowMs) return onAt(to);
-    onAt(undefined);
-    play(false);
+  const advanceReplay = useRef<() => void>(() => {});
+  advanceReplay.current = () => {
+    const nextMs = (atMs ?? startMs) + stepMs * replaySpeed;
+    if (nextMs < nowMs) return onSeek(nextMs);
+    onSeek(undefined);
+    setPlaying(false);
   };
   useEffect(() => {
     if (!isPlaying) return;
-    const timer = setInterval(() => next.current(), stepMs);
+    const timer = setInterval(() => advanceReplay.current(), stepMs);
     return () => clearInterval(timer);
   }, [isPlaying]);
   return (
@@ -38,7 +38,7 @@ export function Timeline({ past, nowMs, atMs, onAt }: Props) {
         type="button"
         aria-pressed={isPlaying}
         title="Replay the last hour in 30 seconds"
-        onClick={() => play(!isPlaying)}
+        onClick={() => setPlaying(!isPlaying)}
       >
         {isPlaying ? '❚❚' : '▶'}
       </button>
@@ -53,15 +53,17 @@ export function Timeline({ past, nowMs, atMs, onAt }: Props) {
           step={1 / (minutes * 6)}
           value={atMs === undefined ? 1 : 1 - (nowMs - atMs) / retentionMs}
           onInput={({ currentTarget }) => {
-            const part = Number(currentTarget.value);
-            onAt(part >= 1 ? undefined : Math.max(startMs, nowMs - (1 - part) * retentionMs));
+            const fraction = Number(currentTarget.value);
+            onSeek(
+              fraction >= 1 ? undefined : Math.max(startMs, nowMs - (1 - fraction) * retentionMs),
+            );
           }}
         />
       </div>
       {atMs === undefined ? (
         <output>now</output>
       ) : (
-        <button type="button" class="back" onClick={() => onAt(undefined)}>
+        <button type="button" class="back" onClick={() => onSeek(undefined)}>
           {clockText(atMs, true)} · back to now
         </button>
       )}
@@ -73,7 +75,10 @@ export function Timeline({ past, nowMs, atMs, onAt }: Props) {
 function Bars({ past, endMs }: { readonly past: HistoryData; readonly endMs: number }) {
   const endMinute = Math.floor(endMs / minuteMs);
   const { changes } = past;
-  const counts = useMemo(() => countsOf(past, endMinute), [changes, changes.length, endMinute]);
+  const counts = useMemo(
+    () => changesPerMinute(past, endMinute),
+    [changes, changes.length, endMinute],
+  );
   return (
     <div class="bars" aria-hidden="true">
       {counts.map((count, at) => (
@@ -83,7 +88,7 @@ function Bars({ past, endMs }: { readonly past: HistoryData; readonly endMs: num
   );
 }
 
-function countsOf({ changes }: HistoryData, endMinute: number): readonly number[] {
+function changesPerMinute({ changes }: HistoryData, endMinute: number): readonly number[] {
   const counts = Array.from({ length: minutes }, () => 0);
   for (const { atMs, set } of changes) {
     const at = minutes - 1 - (endMinute - Math.floor(atMs / minuteMs));

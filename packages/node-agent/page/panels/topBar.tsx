@@ -1,7 +1,7 @@
 /** The top bar: this node's name and state, the choice of view and pool, and the search. */
 import type { Snapshot } from '../../src/api/map/snapshot.ts';
 import type { View } from '../types.ts';
-import type { Found } from '../words/find.ts';
+import type { SearchResult } from '../words/find.ts';
 import { Search } from './search.tsx';
 
 interface Props {
@@ -11,7 +11,7 @@ interface Props {
   readonly onView: (view: View) => void;
   readonly pool: string;
   readonly onPool: (pool: string) => void;
-  readonly onGo: (found: Found) => void;
+  readonly onNavigate: (found: SearchResult) => void;
 }
 
 const views = [
@@ -19,9 +19,9 @@ const views = [
   ['addresses', 'Addresses'],
 ] as const;
 
-export function TopBar({ snapshot, isConnected, view, onView, pool, onPool, onGo }: Props) {
-  const here = Object.values(snapshot.members).find(({ health }) => health === 'here');
-  const state = isConnected ? (here?.state ?? '') : 'agent unreachable';
+export function TopBar({ snapshot, isConnected, view, onView, pool, onPool, onNavigate }: Props) {
+  const localMember = Object.values(snapshot.members).find(({ health }) => health === 'here');
+  const state = isConnected ? (localMember?.state ?? '') : 'agent unreachable';
   const pools = Object.entries({ ...snapshot.pools, ...snapshot.durablePools });
   return (
     <header>
@@ -32,7 +32,7 @@ export function TopBar({ snapshot, isConnected, view, onView, pool, onPool, onGo
         Hedgerow
       </h1>
       <p>
-        {here?.name} <span class={`state ${isConnected ? state : 'away'}`}>{state}</span>
+        {localMember?.name} <span class={`state ${isConnected ? state : 'away'}`}>{state}</span>
       </p>
       <nav aria-label="View">
         {views.map(([each, label]) => (
@@ -56,7 +56,7 @@ export function TopBar({ snapshot, isConnected, view, onView, pool, onPool, onGo
           ))}
         </select>
       </label>
-      <Search snapshot={snapshot} onGo={onGo} />
+      <Search snapshot={snapshot} onNavigate={onNavigate} />
     </header>
   );
 }

@@ -3,7 +3,7 @@ import { useEffect, useState } from 'preact/hooks';
 import type { PoolTotals } from '../../src/contract/clusterView.ts';
 import { missingMemberText, totalLabels } from '../../src/contract/clusterWords.ts';
 import { formatList } from '../../src/support/text.ts';
-import { useAnswer } from '../feed/ask.ts';
+import { useFetch } from '../feed/ask.ts';
 
 const refreshMs = 10_000;
 
@@ -14,7 +14,7 @@ export function Totals({ pool, members }: { readonly pool: string; readonly memb
     const timer = setInterval(() => document.hidden || setRound((last) => last + 1), refreshMs);
     return () => clearInterval(timer);
   }, []);
-  const all = useAnswer<readonly PoolTotals[]>('v1/cluster/totals', `${round} ${members}`);
+  const all = useFetch<readonly PoolTotals[]>('v1/cluster/totals', `${round} ${members}`);
   const totals = all?.find((each) => each.pool === pool);
   if (totals === undefined) return null;
   return (

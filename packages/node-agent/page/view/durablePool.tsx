@@ -6,14 +6,14 @@ import { plural } from '../../src/support/text.ts';
 import { HolderList } from '../hosts/holderList.tsx';
 import { holdersOf } from '../hosts/hosts.ts';
 import type { Listing } from '../hosts/listing.ts';
-import type { Choice } from '../types.ts';
-import { placeText } from '../words/place.ts';
+import type { MapSelection } from '../types.ts';
+import { prefixText } from '../words/place.ts';
 
 interface Props {
   readonly pool: string;
   readonly listing: Listing;
   readonly isPast: boolean;
-  readonly choice: Choice;
+  readonly choice: MapSelection;
   readonly onAddress: (row: ClusterAddress) => void;
 }
 
@@ -24,7 +24,7 @@ export function DurablePool({ pool, listing, isPast, choice, onAddress }: Props)
   }, [listing, pool]);
   if (isPast) return <main class="map empty">The timeline does not record durable names.</main>;
   if (!listing.isComplete) return <main class="map empty">Listing the names…</main>;
-  const address = choice.place && placeText(choice.place);
+  const address = choice.place && prefixText(choice.place);
   const chosen = holders.find(({ addresses }) => addresses.some((row) => row.address === address));
   return (
     <main class="hosts durable">
@@ -39,7 +39,7 @@ export function DurablePool({ pool, listing, isPast, choice, onAddress }: Props)
         </output>
       )}
       <div class="card" hidden={holders.length === 0}>
-        <HolderList holders={holders} atFirst={300} onAddress={onAddress} />
+        <HolderList holders={holders} initialCount={300} onAddress={onAddress} />
       </div>
     </main>
   );

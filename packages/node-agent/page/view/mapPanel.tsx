@@ -4,23 +4,23 @@ import { useState } from 'preact/hooks';
 import { Age } from '../panels/age.tsx';
 import { Legend } from '../panels/legend.tsx';
 import { useKeys } from '../panels/useKeys.ts';
-import type { Choice, MapProps } from '../types.ts';
-import { blockAt, describe } from '../words/place.ts';
+import type { MapProps, MapSelection } from '../types.ts';
+import { blockAt, describePlace } from '../words/place.ts';
 import type { MapView } from './mapView.ts';
 import { useMapView } from './useMapView.ts';
 
 export function MapPanel(props: MapProps) {
   const { scene, snapshot, choice, onChoose } = props;
-  const [pointed, point] = useState<Prefix>();
-  const { canvas, view } = useMapView(props, pointed, point);
+  const [hovered, setHovered] = useState<Prefix>();
+  const { canvas, view } = useMapView(props, hovered, setHovered);
   useKeys((key) => {
-    const isUsed = view.current !== null && onKey(key, view.current, choice, onChoose);
+    const isHandled = view.current !== null && onKey(key, view.current, choice, onChoose);
     // The status line follows the keys, even if the pointer rests on the map.
-    if (isUsed) point(undefined);
-    return isUsed;
+    if (isHandled) setHovered(undefined);
+    return isHandled;
   });
-  const place = pointed ?? choice.place;
-  const statusText = place === undefined ? '' : describe(scene, snapshot, place);
+  const place = hovered ?? choice.place;
+  const statusText = place === undefined ? '' : describePlace(scene, snapshot, place);
   return (
     <main class="map">
       <div
@@ -42,7 +42,7 @@ export function MapPanel(props: MapProps) {
         <button
           type="button"
           title="Show the whole pool (0)"
-          onClick={() => view.current?.flyOut()}
+          onClick={() => view.current?.resetZoom()}
         >
           ⤢
         </button>
@@ -61,7 +61,7 @@ export function MapPanel(props: MapProps) {
   );
 }
 
-const arrows: Readonly<Record<string, readonly [number, number]>> = {
+const arrowKeyOffsets: Readonly<Record<string, readonly [number, number]>> = {
   ArrowLeft: [-1, 0],
   ArrowRight: [1, 0],
   ArrowUp: [0, -1],
@@ -72,12 +72,12 @@ const arrows: Readonly<Record<string, readonly [number, number]>> = {
 function onKey(
   key: string,
   view: MapView,
-  { place }: Choice,
-  onChoose: (choice: Choice) => void,
+  { place }: MapSelection,
+  onChoose: (choice: MapSelection) => void,
 ): boolean {
-  const arrow = arrows[key];
-  if (arrow !== undefined) {
-    const next = view.beside(place, ...arrow);
+  const offset = arrowKeyOffsets[key];
+  if (offset !== undefined) {
+    const next = view.adjacentPrefix(place, ...offset);
     if (next !== undefined) {
       onChoose({ place: next });
       view.reveal(next);
@@ -85,10 +85,10 @@ function onKey(
   } else if (key === 'Enter' && place !== undefined) view.flyTo(place);
   else if (key === '+' || key === '=') view.zoomBy(2, place);
   else if (key === '-') view.zoomBy(0.5, place);
-  else if (key === '0' || key === 'Home') view.flyOut();
+  else if (key === '0' || key === 'Home') view.resetZoom();
   else if (key === 'Escape') {
     onChoose({});
-    view.flyOut();
+    view.resetZoom();
   } else return false;
   return true;
 }

@@ -8,15 +8,15 @@ import { type MapStyle, readMapStyle } from '../paint/look.ts';
 import type { Highlight } from '../paint/picture.ts';
 import type { MapProps } from '../types.ts';
 import { nameOf } from '../words/names.ts';
-import { MapView, type Shown } from './mapView.ts';
+import { type MapContent, MapView } from './mapView.ts';
 
-const darkness = matchMedia('(prefers-color-scheme: dark)');
+const darkModeQuery = matchMedia('(prefers-color-scheme: dark)');
 
-/** Creates a `MapView` for a canvas, and keeps it updated. Calls `point` with the prefix under the pointer. */
+/** Creates a `MapView` for a canvas, and keeps it updated. Calls `onHover` with the prefix under the pointer. */
 export function useMapView(
   props: MapProps,
-  pointed: Prefix | undefined,
-  point: (place: Prefix | undefined) => void,
+  hovered: Prefix | undefined,
+  onHover: (place: Prefix | undefined) => void,
 ): {
   readonly canvas: RefObject<HTMLCanvasElement | null>;
   readonly view: RefObject<MapView | null>;
@@ -29,60 +29,62 @@ export function useMapView(
   useEffect(() => {
     const context = canvas.current?.getContext('2d');
     if (canvas.current === null || !context) return;
-    const made = new MapView(canvas.current, context, {
-      point,
-      choose: (place) => onChoose.current({ place }),
-      frame: () => cells.startFrame(),
+    const mapView = new MapView(canvas.current, context, {
+      onHover,
+      onSelect: (place) => onChoose.current({ place }),
+      onFrame: () => cells.startFrame(),
     });
-    view.current = made;
-    const read = (): void => setStyle(readMapStyle(context, darkness.matches ? 'dark' : 'light'));
-    read();
-    darkness.addEventListener('change', read);
+    view.current = mapView;
+    const refreshStyle = (): void =>
+      setStyle(readMapStyle(context, darkModeQuery.matches ? 'dark' : 'light'));
+    refreshStyle();
+    darkModeQuery.addEventListener('change', refreshStyle);
     return () => {
-      made.close();
-      darkness.removeEventListener('change', read);
+      mapView.close();
+      darkModeQuery.removeEventListener('change', refreshStyle);
     };
-  }, [cells, point]);
+  }, [cells, onHover]);
   useEffect(() => {
     onChoose.current = props.onChoose;
-    if (style !== undefined) view.current?.show(shownOf(props, style, cells, pointed));
+    if (style !== undefined) view.current?.show(buildContent(props, style, cells, hovered));
   });
   const isShown = style !== undefined;
   useEffect(() => {
-    if (props.flight === undefined || !isShown) return;
-    view.current?.flyTo(props.flight);
-    point(undefined);
-  }, [props.flight, isShown, point]);
+    if (props.zoomTarget === undefined || !isShown) return;
+    view.current?.flyTo(props.zoomTarget);
+    onHover(undefined);
+  }, [props.zoomTarget, isShown, onHover]);
   return { canvas, view };
 }
 
-function shownOf(
+function buildContent(
   props: MapProps,
   style: MapStyle,
   cells: Cells,
-  pointed: Prefix | undefined,
-): Shown {
+  hovered: Prefix | undefined,
+): MapContent {
   const { scene, snapshot, colours, choice, isPast } = props;
   return {
     scene,
     style,
     colours,
     nameOf: (member) => nameOf(snapshot, member),
-    isHere: (member) => snapshot.members[member]?.health === 'here',
-    isSilent: (member) => snapshot.members[member]?.health === 'silent',
+    isLocal: (member) => snapshot.members[member]?.health === 'here',
+    isUnreachable: (member) => snapshot.members[member]?.health === 'silent',
     // Single addresses are known only for the local node, and only for the present.
-    cellsIn: (block) => (isPast || block.reportedBy !== undefined ? undefined : cells.in(block)),
-    chosen: choice.member,
-    highlights: buildHighlights(props, pointed),
+    cellsIn: (block) =>
+      isPast || block.reportedBy !== undefined ? undefined : cells.forBlock(block),
+    selectedMember: choice.member,
+    highlights: buildHighlights(props, hovered),
   };
 }
 
 function buildHighlights(
-  { scene, snapshot, fresh, choice }: MapProps,
-  pointed: Prefix | undefined,
+  { scene, snapshot, recentTransfers, choice }: MapProps,
+  hovered: Prefix | undefined,
 ): readonly Highlight[] {
   const { pool, name } = scene;
-  const marks: Highlight[] = fresh
+  const marks: Highlight[] = recentTransfers
     .filter((move) => move.pool === name)
     .map(({ prefix, untilMs }) => ({
       rect: rectOf(pool, prefixOf(prefix)),
@@ -93,7 +95,7 @@ function buildHighlights(
     if (block.pool === name)
       marks.push({ rect: rectOf(pool, prefixOf(block.prefix)), kind: 'pin' });
   }
-  if (pointed !== undefined) marks.push({ rect: rectOf(pool, pointed), kind: 'pointer' });
+  if (hovered !== undefined) marks.push({ rect: rectOf(pool, hovered), kind: 'pointer' });
   if (choice.place !== undefined) marks.push({ rect: rectOf(pool, choice.place), kind: 'cursor' });
   return marks;
 }

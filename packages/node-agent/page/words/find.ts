@@ -7,67 +7,73 @@ import { matchesName, withPrefixLength } from '../../src/support/addresses.ts';
 import { nameOrId } from '../../src/support/text.ts';
 
 /** A search result: a member or a prefix to navigate to. */
-export interface Found {
+export interface SearchResult {
   readonly title: string;
-  readonly about: string;
+  readonly description: string;
   readonly member?: MemberId;
   readonly place?: { readonly pool: string; readonly prefix: Prefix };
 }
 
 /** What a search covers. The pools may be of either kind. */
-interface Searched extends Pick<Snapshot, 'members'> {
+interface SearchScope extends Pick<Snapshot, 'members'> {
   readonly pools: Snapshot['durablePools'];
 }
 
 const maxResults = 8;
 
-/** Up to 8 results: an address or prefix, then members, then containers. `held`: allocations on any node. */
+/** Up to 8 results: an address or prefix, then members, then containers. `allocations`: allocations on any node. */
 export function find(
   text: string,
-  snapshot: Searched,
-  held: readonly ClusterAddress[],
-): readonly Found[] {
+  snapshot: SearchScope,
+  allocations: readonly ClusterAddress[],
+): readonly SearchResult[] {
   const query = text.trim().toLowerCase();
   if (query === '') return [];
   return [
-    ...findPlace(query, snapshot),
+    ...findPrefix(query, snapshot),
     ...findMembers(query, snapshot),
-    ...findHeld(query, held),
+    ...findAllocations(query, allocations),
   ].slice(0, maxResults);
 }
 
-function findPlace(query: string, { pools }: Searched): readonly Found[] {
+function findPrefix(query: string, { pools }: SearchScope): readonly SearchResult[] {
   const parsed = parsePrefix(withPrefixLength(query));
   if (!parsed.ok) return [];
   const { family, value, length } = parsed.value;
   const pool = Object.entries(pools).find(([, { prefix }]) =>
     contains(prefixOf(prefix), parsed.value),
   );
-  if (pool === undefined) return [{ title: query, about: 'not in any pool' }];
+  if (pool === undefined) return [{ title: query, description: 'not in any pool' }];
   const [name, { prefix }] = pool;
   const place = {
     pool: name,
     prefix: { family, value, length: Math.max(length, prefixOf(prefix).length) },
   };
-  return [{ title: query, about: `pool ${name}`, place }];
+  return [{ title: query, description: `pool ${name}`, place }];
 }
 
-function findMembers(query: string, { members }: Pick<Snapshot, 'members'>): readonly Found[] {
+function findMembers(
+  query: string,
+  { members }: Pick<Snapshot, 'members'>,
+): readonly SearchResult[] {
   return Object.entries(members)
     .filter(([member, { name }]) =>
       [name, member].some((each) => each.toLowerCase().includes(query)),
     )
-    .map(([member, { name }]) => ({ title: name || member, about: 'host', member }));
+    .map(([member, { name }]) => ({ title: name || member, description: 'host', member }));
 }
 
-function findHeld(query: string, held: readonly ClusterAddress[]): readonly Found[] {
-  return held
+function findAllocations(
+  query: string,
+  allocations: readonly ClusterAddress[],
+): readonly SearchResult[] {
+  return allocations
     .filter((report) => matchesName(report, query))
     .map(({ address, pool, container, pod, network, node, durable }) => {
       const prefix = prefixOf(withPrefixLength(address));
       return {
         title: pod ?? container,
-        about: `${address}, ${durable ? 'durable name' : network}, ${nameOrId(node)}`,
+        description: `${address}, ${durable ? 'durable name' : network}, ${nameOrId(node)}`,
         place: { pool, prefix },
       };
     });

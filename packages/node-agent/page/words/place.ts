@@ -6,7 +6,7 @@ import { areasAt, type Block, type Scene } from '../map/scene.ts';
 import { nameOf } from './names.ts';
 
 /** Formats a prefix, and omits the length for a single address. */
-export function placeText(place: Prefix): string {
+export function prefixText(place: Prefix): string {
   return place.length === bitsOf(place.family) ? formatAddress(place) : formatPrefix(place);
 }
 
@@ -21,14 +21,14 @@ export function blockAt({ blocks }: Scene, place: Prefix): Block | undefined {
 }
 
 /** How a block is used. */
-export function useText({ use, isClosed, used, size }: Block): string {
+export function usageText({ use, isClosed, used, size }: Block): string {
   if (use === 'reserve') return 'in reserve';
   if (use === 'resting') return 'in hold-down';
   return `${isClosed ? 'closed' : 'open'}, ${used} of ${size} in use`;
 }
 
 /** `40 of 192 addresses in use, in 3 blocks`, or '' if none of the blocks is open. */
-export function sumText(blocks: readonly Block[]): string {
+export function totalUsageText(blocks: readonly Block[]): string {
   const inUse = blocks.filter(({ use }) => use === 'committed');
   if (inUse.length === 0) return '';
   const used = inUse.reduce((sum, block) => sum + block.used, 0);
@@ -42,15 +42,15 @@ export function blocksIn({ blocks }: Scene, place: Prefix): readonly Block[] {
 }
 
 /** Describes a prefix in one line, such as `10.244.3.0/26 alder open, 12 of 64 in use`. */
-export function describe(scene: Scene, snapshot: Snapshot, place: Prefix): string {
+export function describePlace(scene: Scene, snapshot: Snapshot, place: Prefix): string {
   const owners = ownersAt(scene, place);
   const names = owners.slice(0, 3).map((owner) => nameOf(snapshot, owner));
   if (owners.length > names.length) names.push(`${owners.length - names.length} more`);
   const block = blockAt(scene, place);
-  const use = block === undefined ? sumText(blocksIn(scene, place)) : useText(block);
+  const use = block === undefined ? totalUsageText(blocksIn(scene, place)) : usageText(block);
   const isDisputed = areasAt(scene, place).some((area) => area.isDisputed);
   return [
-    placeText(place),
+    prefixText(place),
     names.join(', ') || 'no owner',
     ...(isDisputed ? ['disputed'] : []),
     ...(use === '' ? [] : [use]),

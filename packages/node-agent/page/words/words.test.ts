@@ -4,7 +4,7 @@ import type { Snapshot } from '../../src/api/map/snapshot.ts';
 import { type Scene, sceneOf } from '../map/scene.ts';
 import { find } from './find.ts';
 import { clockText, nameOf, percentText } from './names.ts';
-import { describe as describePlace } from './place.ts';
+import { describePlace } from './place.ts';
 
 const piece = (owner: string, disputed = false) => ({ owner, version: 1, disputed });
 const snapshot: Snapshot = {
@@ -42,7 +42,7 @@ test('a search finds addresses, prefixes, members and containers', () => {
     { ...web, container: 'web-1', interface: 'eth0', node: { member: 'a', name: 'alder' } },
   ];
   const titles = (text: string) =>
-    find(text, snapshot, held).map(({ title, about }) => `${title}: ${about}`);
+    find(text, snapshot, held).map(({ title, description }) => `${title}: ${description}`);
   expect(titles('10.0.0.9')).toEqual(['10.0.0.9: pool default', 'web-1: 10.0.0.9, pods, alder']);
   expect(titles('10.0.3.0/24')).toEqual(['10.0.3.0/24: pool default']);
   expect(titles('10.7.0.1')).toEqual(['10.7.0.1: not in any pool']);
