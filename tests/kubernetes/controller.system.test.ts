@@ -140,7 +140,7 @@ describe.skipIf(requires({ root: true, binaries }))('hedgerow controller', () =>
     api.setNodes({ ...nodesBut(), [birch.name]: { annotations } });
     await until(`${birch.name} has left`, async () => (await stateOf(birch)) === 'gone');
     await until('its agent has ended, and does not start again', async () =>
-      (await birch.node.cli('agent')).stderr.includes('This node has left its cluster'),
+      (await birch.node.cli('agent')).stderr.includes('This host has left its cluster'),
     );
   });
 

@@ -13,7 +13,7 @@ groups:
           description: |-
             Running containers keep their addresses. New ones get addresses from the open blocks for half the hold-down (12 h by default).
             1. Run `hedgerow doctor`, which works without an agent.
-            2. Start the agent: `systemctl start hedgerow`, or `hedgerow agent`. On Kubernetes, check the agent pod of this node.
+            2. Start the agent: `systemctl start hedgerow`, or `hedgerow agent`. On Kubernetes, check the agent pod of this host.
           runbook: docs/runbooks/node-not-ready.md#the-agent-is-down
       - alert: HedgerowAlarm
         expr: sum by (instance, code) (hedgerow_alarms{code="duplicate"}) > 0
@@ -23,7 +23,7 @@ groups:
         annotations:
           summary: "{{ $labels.instance }}: An address is in use twice."
           description: |-
-            Packets may reach either holder of the address. The node allocates other addresses normally.
+            Packets may reach either holder of the address. The host allocates other addresses normally.
             1. Stop or recreate the container, as `hedgerow status` says.
             2. If the other holder is a machine that keeps the address, run `hedgerow pool set POOL exclude+=ADDRESS`.
           runbook: docs/runbooks/duplicate-address.md
@@ -33,12 +33,12 @@ groups:
           severity: critical
           code: other-cluster
         annotations:
-          summary: "{{ $labels.instance }}: Another cluster answers at a peer's address."
+          summary: "{{ $labels.instance }}: Another cluster answers at a host's address."
           description: |-
-            If the two clusters have the same pools, they allocate the same addresses. This node keeps allocating.
-            1. Compare the field `network` of `hedgerow status --json` on this node and at the address in the message.
-            2. If it differs, stop the cluster that was founded by mistake, and join its nodes with empty state directories.
-            3. If it is the same, one node missed a key rotation. Stop its agent, and run `hedgerow key renew TOKEN` there.
+            If the two clusters have the same pools, they allocate the same addresses. This host keeps allocating.
+            1. Compare the field `network` of `hedgerow status --json` on this host and at the address in the message.
+            2. If it differs, stop the cluster that was founded by mistake, and join its hosts with empty state directories.
+            3. If it is the same, one host missed a key rotation. Stop its agent, and run `hedgerow key renew TOKEN` there.
           runbook: docs/runbooks/other-cluster.md
       - alert: HedgerowAlarm
         expr: sum by (instance, code) (hedgerow_alarms{code="dispute"}) > 0
@@ -48,10 +48,10 @@ groups:
         annotations:
           summary: "{{ $labels.instance }}: Address ownership is disputed."
           description: |-
-            No node allocates from the disputed addresses. Running containers keep theirs; do not request fixed addresses there.
-            1. Run `hedgerow dispute ls` to see which member granted the addresses twice, and to whom.
-            2. If that member is compromised, run `hedgerow member revoke NAME --authority-key FILE`.
-            3. Run `hedgerow dispute end --authority-key FILE` on any node.
+            No host allocates from the disputed addresses. Running containers keep theirs; do not request fixed addresses there.
+            1. Run `hedgerow dispute ls` to see which host granted the addresses twice, and to whom.
+            2. If that host is compromised, run `hedgerow member revoke NAME --authority-key FILE`.
+            3. Run `hedgerow dispute end --authority-key FILE` on any host.
             Risk: A revocation cannot be undone: the machine can return only as a new member.
           runbook: docs/runbooks/dispute.md
       - alert: HedgerowAlarm
@@ -60,13 +60,13 @@ groups:
           severity: critical
           code: rolled-back
         annotations:
-          summary: "{{ $labels.instance }}: A node's state was rolled back."
+          summary: "{{ $labels.instance }}: A host's state was rolled back."
           description: |-
-            The restored node may use addresses that it has since granted to others. It stops allocating once it detects this, and the two nodes transfer no space.
-            1. Find the node whose state directory was restored from a snapshot or backup: this one, or the member that the message names.
-            2. Stop the restored node's containers and agent, move its state directory away and run `hedgerow join TOKEN`.
-            3. On another member, remove its old id: `hedgerow forget NAME --unsafe --authority-key FILE`.
-            Risk: A force-forget cannot be undone. If that member still runs, its addresses are allocated twice.
+            The restored host may use addresses that it has since granted to others. It stops allocating once it detects this, and the two hosts transfer no space.
+            1. Find the host whose state directory was restored from a snapshot or backup: this one, or the host that the message names.
+            2. Stop the restored host's containers and agent, move its state directory away and run `hedgerow join TOKEN`.
+            3. On another host, remove its old id: `hedgerow forget NAME --unsafe --authority-key FILE`.
+            Risk: A force-forget cannot be undone. If that host still runs, its addresses are allocated twice.
           runbook: docs/runbooks/restored-disk.md#alarm-rolled-back
       - alert: HedgerowAlarm
         expr: sum by (instance, code) (hedgerow_alarms{code="names-forked"}) > 0
@@ -74,11 +74,11 @@ groups:
           severity: critical
           code: names-forked
         annotations:
-          summary: "{{ $labels.instance }}: Members disagree on the names of durable=only pools."
+          summary: "{{ $labels.instance }}: Hosts disagree on the names of durable=only pools."
           description: |-
             Two devices may have the same address. Once a change is discarded, the pools allocate only requested addresses until an import.
-            1. Start all members, so that the history of the majority can replace the other.
-            2. Run `hedgerow addr export --discarded` on each node that has this alarm, and compare those names with your devices.
+            1. Start all hosts, so that the history of the majority can replace the other.
+            2. Run `hedgerow addr export --discarded` on each host that has this alarm, and compare those names with your devices.
             3. Run `hedgerow addr import FILE --complete` with all names that are in use.
           runbook: docs/runbooks/name-log.md#alarm-names-forked
       - alert: HedgerowAlarm
@@ -87,10 +87,10 @@ groups:
           severity: critical
           code: names-invalid
         annotations:
-          summary: "{{ $labels.instance }}: A member proposed an invalid change of durable names."
+          summary: "{{ $labels.instance }}: A host proposed an invalid change of durable names."
           description: |-
-            This node did not store the change. Calls to the durable=only pools may time out while that member leads.
-            1. Stop the agent of the member that the message names, so that another member leads.
+            This host did not store the change. Calls to the durable=only pools may time out while that host leads.
+            1. Stop the agent of the host that the message names, so that another host leads.
             2. Report the message as a bug. Restart this agent to end the alarm.
           runbook: docs/runbooks/name-log.md#alarm-names-invalid
       - alert: HedgerowAlarm
@@ -101,8 +101,8 @@ groups:
         annotations:
           summary: "{{ $labels.instance }}: The run directory lost allocation records."
           description: |-
-            The affected blocks are closed, and the node neither requests nor grants space. Running containers keep their addresses; new ones get addresses until the reserve is used up.
-            1. Stop all containers on this node, or drain it.
+            The affected blocks are closed, and the host neither requests nor grants space. Running containers keep their addresses; new ones get addresses until the reserve is used up.
+            1. Stop all containers on this host, or drain it.
             2. Run `hedgerow run-dir accept-loss`, or reboot the machine.
             3. Exclude the run directory from cleanup jobs such as systemd-tmpfiles.
             Risk: If a container still runs after `run-dir accept-loss`, its address is allocated again.
@@ -115,7 +115,7 @@ groups:
         annotations:
           summary: "{{ $labels.instance }}: The state database cannot be written."
           description: |-
-            The node cannot open blocks or transfer space. It still allocates from its open blocks, and nothing that depends on the failed write was sent or used.
+            The host cannot open blocks or transfer space. It still allocates from its open blocks, and nothing that depends on the failed write was sent or used.
             1. Read the cause in `hedgerow status`, and check the free space: `df -h /var/lib/hedgerow`.
             2. Fix that cause. Do not delete or restore files in the state directory.
             3. The agent retries automatically; confirm with `hedgerow status`.
@@ -126,7 +126,7 @@ groups:
           severity: critical
           code: clone
         annotations:
-          summary: "{{ $labels.instance }}: Two agents may be using this node's key."
+          summary: "{{ $labels.instance }}: Two agents may be using this host's key."
           description: |-
             Two agents with one key could allocate the same addresses, so the later or suspect one allocates none.
             1. Find the other machine with this state directory, such as a cloned VM or a copied disk.
@@ -141,13 +141,13 @@ groups:
           severity: critical
           code: frozen
         annotations:
-          summary: "{{ $labels.instance }}: This node's register is frozen."
+          summary: "{{ $labels.instance }}: The record of what this host owns is frozen."
           description: |-
-            The register accepts no more writes, and the node allocates no new addresses.
-            1. Find both agents that use the proposer's key. Stop them, and the containers and agent of this node.
-            2. On another member, remove this node: `hedgerow forget NAME`, and when that is refused, `hedgerow forget NAME --unsafe --authority-key FILE`.
+            The record accepts no more writes, and the host allocates no new addresses.
+            1. Find both agents that use the proposer's key. Stop them, and the containers and agent of this host.
+            2. On another host, remove this host: `hedgerow forget NAME`, and when that is refused, `hedgerow forget NAME --unsafe --authority-key FILE`.
             3. On this machine, move its state directory away and run `hedgerow join TOKEN`.
-            Risk: A force-forget cannot be undone. If that member still runs, its addresses are allocated twice.
+            Risk: A force-forget cannot be undone. If that host still runs, its addresses are allocated twice.
           runbook: docs/runbooks/clone.md#alarm-frozen
       - alert: HedgerowAlarm
         expr: sum by (instance, code) (hedgerow_alarms{code="forgotten"}) > 0
@@ -155,13 +155,13 @@ groups:
           severity: critical
           code: forgotten
         annotations:
-          summary: "{{ $labels.instance }}: This node was removed from the cluster."
+          summary: "{{ $labels.instance }}: This host was forgotten."
           description: |-
-            Other nodes own its address space and may allocate addresses that its containers still use. It allocates no new addresses.
-            1. Stop the containers of this node, then its agent. `hedgerow addr ls` lists them.
-            2. On an operator node, run `hedgerow token create`.
+            Other hosts own its address space and may allocate addresses that its containers still use. It allocates no new addresses.
+            1. Stop the containers of this host, then its agent. `hedgerow addr ls` lists them.
+            2. On an operator host, run `hedgerow token create`.
             3. On this machine, run `hedgerow rejoin TOKEN` and start the agent.
-            Risk: The machine returns as a new member. Other nodes can allocate the addresses of containers that still run on it.
+            Risk: The machine returns as a new member. Other hosts can allocate the addresses of containers that still run on it.
           runbook: docs/runbooks/returning-node.md
       - alert: HedgerowAlarm
         expr: sum by (instance, code) (hedgerow_alarms{code="isolated"}) > 0
@@ -169,11 +169,11 @@ groups:
           severity: critical
           code: isolated
         annotations:
-          summary: "{{ $labels.instance }}: This node has had no quorum for so long that it may have been forgotten."
+          summary: "{{ $labels.instance }}: This host has had no quorum for so long that it may have been forgotten."
           description: |-
-            It allocates no new addresses. If it was forgotten, other nodes may allocate the addresses of its containers after the hold-down.
-            1. Repair the network, or start the guardians that `hedgerow status --verbose` lists. The node resumes when they confirm it.
-            2. If that takes long, run `hedgerow member ls` on another member. If it lists this node as gone, stop the containers here.
+            It allocates no new addresses. If it was forgotten, other hosts may allocate the addresses of its containers after the hold-down.
+            1. Repair the network, or start the guardians that `hedgerow status --verbose` lists. The host resumes when they confirm it.
+            2. If that takes long, run `hedgerow member ls` on another host. If it lists this host as forgotten, stop the containers here.
             3. If the guardians are permanently off, follow the recovery steps of `hedgerow status --verbose`.
           runbook: docs/runbooks/lost-quorum.md
       - alert: HedgerowAlarm
@@ -182,12 +182,12 @@ groups:
           severity: warning
           code: abstains
         annotations:
-          summary: "{{ $labels.instance }}: This node has stopped voting as a guardian."
+          summary: "{{ $labels.instance }}: This host has stopped voting as a guardian."
           description: |-
-            The node allocates normally. The registers that it guarded have one vote fewer until their owners move them to a new epoch.
-            1. Make sure that no copy of this node is running.
+            The host allocates normally. The hosts that it guarded have one vote fewer until they have chosen their guardians again.
+            1. Make sure that no copy of this host is running.
             2. Restart the agent to clear the alarm.
-            3. Wait 10 minutes before you restore another node.
+            3. Wait 10 minutes before you restore another host.
           runbook: docs/runbooks/restored-disk.md#alarm-abstains
       - alert: HedgerowAlarm
         expr: sum by (instance, code) (hedgerow_alarms{code="strays"}) > 0
@@ -195,13 +195,13 @@ groups:
           severity: critical
           code: strays
         annotations:
-          summary: "{{ $labels.instance }}: Containers use addresses that this node does not own."
+          summary: "{{ $labels.instance }}: Containers use addresses that this host does not own."
           description: |-
-            The owner of these blocks may allocate the same addresses. This node allocates no new addresses from them.
+            The owner of these blocks may allocate the same addresses. This host allocates no new addresses from them.
             1. Run `hedgerow addr ls` to find the containers.
-            2. Stop them. When restarted, they get addresses that this node owns.
+            2. Stop them. When restarted, they get addresses that this host owns.
             3. Until then, do not run `hedgerow forget NAME --now` for the previous owner.
-            Risk: If a forgotten member still runs containers, their addresses are allocated again. Power it off first.
+            Risk: If a forgotten host still runs containers, their addresses are allocated again. Power it off first.
           runbook: docs/runbooks/orphaned-allocations.md
       - alert: HedgerowAlarm
         expr: sum by (instance, code) (hedgerow_alarms{code="checkpoint"}) > 0
@@ -209,13 +209,13 @@ groups:
           severity: warning
           code: checkpoint
         annotations:
-          summary: "{{ $labels.instance }}: Checkpoints are overdue, or this node cannot follow them."
+          summary: "{{ $labels.instance }}: Checkpoints are overdue, or this host cannot follow them."
           description: |-
-            Without checkpoints, the replicated set keeps growing. A node that is behind has stale routes and may not reach its guardians. It then allocates only from its open blocks, for half of the hold-down.
-            1. Run `hedgerow status` on this node and on two others, and compare their checkpoints.
-            2. If checkpoints are overdue, upgrade, start or forget the members that are missing.
-            3. If the alarm names a checkpoint and the others have it, run `hedgerow checkpoint take ID` on this node.
-            Risk: Taking a checkpoint replaces this node's ownership view. A wrong one can duplicate addresses. If a forgotten member still runs containers, their addresses are allocated again. Power it off first.
+            Without checkpoints, the replicated set keeps growing. A host that is behind has stale routes and may not reach its guardians. It then allocates only from its open blocks, for half of the hold-down.
+            1. Run `hedgerow status` on this host and on two others, and compare their checkpoints.
+            2. If checkpoints are overdue, upgrade, start or forget the hosts that are missing.
+            3. If the alarm names a checkpoint and the others have it, run `hedgerow checkpoint take ID` on this host.
+            Risk: Taking a checkpoint replaces this host's ownership view. A wrong one can duplicate addresses. If a forgotten host still runs containers, their addresses are allocated again. Power it off first.
           runbook: docs/runbooks/checkpoint.md
       - alert: HedgerowAlarm
         expr: sum by (instance, code) (hedgerow_alarms{code="revoked"}) > 0
@@ -223,13 +223,13 @@ groups:
           severity: critical
           code: revoked
         annotations:
-          summary: "{{ $labels.instance }}: This node's membership was revoked."
+          summary: "{{ $labels.instance }}: This host's membership was revoked."
           description: |-
-            Other members reject its connections and remove their routes to it. Running containers keep their addresses; it allocates no new ones.
-            1. Stop the containers of this node, then its agent.
-            2. On the node of an operator, run `hedgerow forget NAME` to reclaim its address space.
+            Other hosts reject its connections and remove their routes to it. Running containers keep their addresses; it allocates no new ones.
+            1. Stop the containers of this host, then its agent.
+            2. On an operator host, run `hedgerow forget NAME` to reclaim its address space.
             3. If the machine can be trusted again, move its state directory away and run `hedgerow join TOKEN` with a new token.
-            Risk: If a forgotten member still runs containers, their addresses are allocated again. Power it off first.
+            Risk: If a forgotten host still runs containers, their addresses are allocated again. Power it off first.
           runbook: docs/runbooks/compromised-node-or-key.md#a-compromised-node
       - alert: HedgerowNotReady
         expr: hedgerow_state{state=~"joining|quarantined"} == 1
@@ -239,10 +239,10 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} has been {{ $labels.state }} for five minutes."
           description: |-
-            The node opens no blocks, so new containers may get no addresses. A start normally takes seconds, or three heartbeats after a power loss.
+            The host opens no blocks, so new containers may get no addresses. A start normally takes seconds, or three heartbeats after a power loss.
             1. Run `hedgerow status` and resolve any alarm, `quorum` or `connection` entry first.
             2. Make sure that no other machine runs with a copy of this state directory.
-            Risk: A node that starts without confirmation can allocate addresses that other members own.
+            Risk: A host that starts without confirmation can allocate addresses that other hosts own.
           runbook: docs/runbooks/node-not-ready.md
       - alert: HedgerowNoAddress
         expr: increase(hedgerow_add_duration_seconds_count{outcome="none"}[10m]) > 0 or (hedgerow_add_duration_seconds_count{outcome="none"} > 0 and ignoring (outcome) time() - process_start_time_seconds < 600)
@@ -252,10 +252,10 @@ groups:
           summary: "Containers on {{ $labels.instance }} did not get an address."
           description: |-
             When no address is free, new containers fail with CNI code 11.
-            1. Run `hedgerow map` to see which nodes own the pool.
-            2. Reclaim the space of permanently stopped nodes with `hedgerow forget NAME`.
+            1. Run `hedgerow map` to see which hosts own the pool.
+            2. Reclaim the space of permanently stopped hosts with `hedgerow forget NAME`.
             3. Add addresses with `hedgerow pool grow NAME CIDR`, or with `hedgerow pool set NAME range+=FIRST-LAST` if the pool has ranges.
-            Risk: If a forgotten member still runs containers, their addresses are allocated again. Power it off first.
+            Risk: If a forgotten host still runs containers, their addresses are allocated again. Power it off first.
           runbook: docs/runbooks/full-pool.md
       - alert: HedgerowPoolNearlyFull
         expr: 1 - sum by (pool) (hedgerow_pool_addresses{use=~"free|reserve"}) / sum by (pool) (hedgerow_pool_capacity_addresses) > 0.9
@@ -263,13 +263,13 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "Pool {{ $labels.pool }} is over 90% full, not counting nodes that are down."
+          summary: "Pool {{ $labels.pool }} is over 90% full, not counting hosts that are down."
           description: |-
             When no address is free, new containers fail with CNI code 11.
-            1. Run `hedgerow map` to see which nodes own the pool.
-            2. Reclaim the space of permanently stopped nodes with `hedgerow forget NAME`.
+            1. Run `hedgerow map` to see which hosts own the pool.
+            2. Reclaim the space of permanently stopped hosts with `hedgerow forget NAME`.
             3. Add addresses with `hedgerow pool grow NAME CIDR`, or with `hedgerow pool set NAME range+=FIRST-LAST` if the pool has ranges.
-            Risk: If a forgotten member still runs containers, their addresses are allocated again. Power it off first.
+            Risk: If a forgotten host still runs containers, their addresses are allocated again. Power it off first.
           runbook: docs/runbooks/full-pool.md
       - alert: HedgerowGuardiansOutOfReach
         expr: hedgerow_guardians{reachable="yes"} <= on (instance) (hedgerow_guardians{reachable="no"} > 0)
@@ -279,10 +279,10 @@ groups:
         annotations:
           summary: "{{ $labels.instance }}: Too few guardians are reachable."
           description: |-
-            The node allocates from its open blocks, but cannot open blocks, transfer space or leave.
-            1. Run `hedgerow status --verbose` to see which guardians are not connected.
-            2. Check on those machines whether they still run: this node may be the one that is cut off. Start their agents or repair the network.
-            3. If they are permanently off, follow the recovery steps of `hedgerow status --verbose`. Removing a member that still runs duplicates addresses.
+            The host allocates from its open blocks, but cannot open blocks, transfer space or leave.
+            1. Run `hedgerow status --verbose` to see which guardians are unreachable.
+            2. Check on those machines whether they still run: this host may be the one that is cut off. Start their agents or repair the network.
+            3. If they are permanently off, follow the recovery steps of `hedgerow status --verbose`. Removing a host that still runs duplicates addresses.
             4. If the machine id of a guardian changed, and it is not a copy, run `hedgerow confirm-disk` there.
             Risk: If the original still runs, an adopted copy allocates the same addresses.
           runbook: docs/runbooks/lost-quorum.md
@@ -294,9 +294,9 @@ groups:
         annotations:
           summary: "{{ $labels.instance }}: A hold-down is extended."
           description: |-
-            Containers of a forgotten member may still run, so no node allocates from the affected blocks.
-            1. Stop the containers and the agent of the forgotten member, or power it off.
-            2. If another machine rightly has an address that answers, run `hedgerow pool set NAME exclude+=ADDRESS`, then `hedgerow addr release ADDRESS --force` on this node.
+            Containers of a forgotten host may still run, so no host allocates from the affected blocks.
+            1. Stop the containers and the agent of the forgotten host, or power it off.
+            2. If another machine rightly has an address that answers, run `hedgerow pool set NAME exclude+=ADDRESS`, then `hedgerow addr release ADDRESS --force` on this host.
             3. If the probe fails, remove the cause that the message names. The agent tries again at each heartbeat.
             Risk: If a released address is still in use, it can be allocated twice.
           runbook: docs/runbooks/full-pool.md#addresses-in-hold-down
@@ -307,11 +307,11 @@ groups:
           severity: warning
           code: route
         annotations:
-          summary: "{{ $labels.instance }}: A route to another node is missing."
+          summary: "{{ $labels.instance }}: A route to another host is missing."
           description: |-
-            Containers on this node cannot reach the containers in that prefix.
+            Containers on this host cannot reach the containers in that prefix.
             1. Run `hedgerow doctor` to list the routes and the reasons.
-            2. Put all nodes on one link, or run `hedgerow up --node-address ADDRESS` on the other node. Without `up`, start its agent with that option.
+            2. Put all hosts on one link, or run `hedgerow up --node-address ADDRESS` on the other host. Without `up`, start its agent with that option.
           runbook: docs/runbooks/unreachable-peers.md#routes-or-forwarding-are-missing
       - alert: HedgerowRoutesFail
         expr: hedgerow_waiting{code="route-refused"} > 0
@@ -322,7 +322,7 @@ groups:
         annotations:
           summary: "{{ $labels.instance }}: This host rejects routes."
           description: |-
-            Containers on this node cannot reach the containers in that prefix, and /readyz returns 503.
+            Containers on this host cannot reach the containers in that prefix, and /readyz returns 503.
             1. Run `hedgerow doctor` to list the routes and the reasons.
             2. Remove the conflicting route, or run the agent with CAP_NET_ADMIN and iproute2 installed.
           runbook: docs/runbooks/unreachable-peers.md#routes-or-forwarding-are-missing
@@ -333,7 +333,7 @@ groups:
         annotations:
           summary: "{{ $labels.instance }}: Several disk syncs took over 1 s within ten minutes."
           description: |-
-            Writes that need this node are slow, and other members may report it as unreachable.
+            Writes that need this host are slow, and other hosts may report it as unreachable.
             1. Move other writers off the disk of the state directory, or replace it.
           runbook: docs/runbooks/storage-failure.md#the-node-is-slow
       - alert: HedgerowSlowEventLoop
@@ -344,6 +344,6 @@ groups:
         annotations:
           summary: "{{ $labels.instance }}: The agent is stalled for over a third of the time."
           description: |-
-            Writes that need this node are slow, and other members may report it as unreachable.
+            Writes that need this host are slow, and other hosts may report it as unreachable.
             1. Run `top` to see whether the agent lacks CPU or memory, or waits for its disk.
           runbook: docs/runbooks/storage-failure.md#the-node-is-slow

@@ -54,7 +54,7 @@ test('the controller forgets no member that is reachable, never had a Node, or s
   look(0);
   for (const name of ['a', 'b', 'c']) nodes.delete(name);
   expect(forgets(9 * day)).toEqual([]);
-  expect(look(0).problems.join()).toMatch(/^two members are named c: .*with the id/);
+  expect(look(0).problems.join()).toMatch(/^two hosts are named c: .*with the id/);
 });
 
 test("the controller's wait before a forget restarts if the member was reachable meanwhile", () => {
