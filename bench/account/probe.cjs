@@ -8,15 +8,15 @@ const zlib = require('node:zlib');
 
 /** The measured functions of the bundle: each one's row, its name, and a pattern for its first parameters. */
 const bundled = [
-  ['register writes proposed', 'proposeOwn', 'turn'],
+  ['register writes proposed', 'proposeChanges', 'turn'],
   ['grants sent', 'sendGrant', 'turn'],
   ['messages encoded', 'encodeMessage', 'message\\d*\\)'],
   ['messages decoded', 'decodeMessage', 'bytes\\d*\\)'],
   ['estates encoded', 'estateBytes', 'estate'],
-  ['updates of the replicated set', 'absorb', 'turn'],
-  ['database commits', 'durably', 'database'],
+  ['updates of the replicated set', 'applyUpdate', 'turn'],
+  ['database commits', 'transactDurably', 'database'],
   ['steps of the reducer', 'step', 'state\\d*,\\s*input'],
-  ['passes of upkeep', 'upkeep', 'turn'],
+  ['passes of upkeep', 'runUpkeep', 'turn'],
   ['status reports', 'statusOf', 'parts'],
 ];
 

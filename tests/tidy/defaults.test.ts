@@ -31,14 +31,14 @@ function flagDefault(words: string, flag: string): number {
 }
 
 const cooldown = 'book/candidates.ts defaultRestMs';
-const maxCooldown = 'pool/bounds.ts maxRestMs';
+const maxCooldown = 'pool/bounds.ts maxCooldownMs';
 const maxSticky = 'pool/bounds.ts maxStickyMs';
 const waitMs = 'claims/allocation/claimWish.ts defaultWaitMs';
 const maxWaitMs = 'contract/ipam.ts maxWaitMs';
 const burstWaitMs = 'verbs/waiter.ts burstWaitMs';
 const tokenTtl = 'identity/token/issue.ts defaultTokenTtlMs';
-const tokenUses = 'admission/answerJoin.ts mostByOne';
-const minHoldDown = 'cli/config/values.ts minRestMs';
+const tokenUses = 'admission/answerJoin.ts maxJoinsPerToken';
+const minHoldDown = 'cli/config/values.ts minHoldDownMs';
 const traded = 'estate/traded.ts mostTraded';
 const block = 2 ** readConstant('pool/blockSize.ts largeBlockBits');
 
@@ -68,13 +68,13 @@ const rows: Readonly<Record<string, Readonly<Record<string, readonly Value[]>>>>
     '6 ': ['contract/input.ts maxInputBytes'],
   },
   'how-to/monitoring.md': {
-    '`peer`': ['agent/journal/conditions.ts peerPatienceMs'],
-    '`waiting`': ['agent/journal/conditions.ts waitingPatienceMs'],
+    '`peer`': ['agent/journal/conditions.ts peerLogDelayMs'],
+    '`waiting`': ['agent/journal/conditions.ts waitingLogDelayMs'],
   },
   'reference/limits.md': {
     'block size': [2 ** readConstant('pool/pool.ts maxBlockBits')],
     'items of `static`': ['pool/ranges.ts maxRanges'],
-    exclusions: ['pool/exclusions.ts maxExcluded', 'pool/settings.ts maxUnmerged'],
+    exclusions: ['pool/exclusions.ts maxExcluded', 'pool/settings.ts maxUnmergedItems'],
     'addresses that [follow': ['claims/messages/namesFile.ts maxNames'],
     '`offline-blocks`': ['contract/tuning.ts maxOfflineBlocks'],
     'unreachable guardian': [3 * tuning.heartbeatMs],
@@ -92,28 +92,34 @@ const rows: Readonly<Record<string, Readonly<Record<string, readonly Value[]>>>>
     announcement: ['entries/entryShape.ts maxAnnounced'],
     'announced host': ['hostPrefixes.ts maxHostAddresses', 'hostPrefixes.ts maxHostPrefixes'],
     'hosts that one register': [traded],
-    'counters of retired': ['exchange/compaction.ts retiredKept'],
-    'holdings in a register': ['messages.ts mostHoldings', 'messages.ts maxCounted'],
-    'counters of departed': ['exchange/compaction.ts mostPruned'],
-    'merged prefixes, for the reclaim': ['estate/recovery.ts mostPrefixes'],
-    'pieces per': ['estate/coalesce.ts mostPieces', 'exchange/compaction.ts mostCoalesced'],
-    'prefixes in a census': ['messages.ts maxCounted'],
+    'counters of retired': ['exchange/compaction.ts retiredCountersToKeep'],
+    'holdings in a register': ['messages.ts maxHoldings', 'messages.ts maxCensusItems'],
+    'counters of departed': ['exchange/compaction.ts pruneBatchSize'],
+    'merged prefixes, for the reclaim': ['estate/recovery.ts maxPrefixes'],
+    'pieces per': [
+      'estate/coalesce.ts maxUncoalescedPieces',
+      'exchange/compaction.ts maxCoalesceRecords',
+    ],
+    'prefixes in a census': ['messages.ts maxCensusItems'],
     'grant rate': [tuning.grantsPerMinute, tuning.grantBurst],
-    'grants to one peer': ['exchange/donor.ts mostAtFullPace'],
-    'donors per round': ['asker.ts maxAskedInCrowd', 'asker.ts maxAskedInStock'],
+    'grants to one peer': ['exchange/donor.ts maxGrantsAtFullRate'],
+    'donors per round': ['asker.ts maxDialledDonors', 'asker.ts maxRefillDonors'],
     'owners that one survey': ['supply/search.ts maxSurveyed', 'supply/search.ts maxOutstanding'],
     'blocks that one owner': ['messages.ts maxOffers'],
     'register value': ['register/estateRules.ts maxEstateBytes'],
     'changes per write': ['messages.ts maxChanges'],
-    'registers per guardian': ['register/wanted.ts mostKept'],
-    'changes of guardians': ['guarding/acceptors.ts mostBegun'],
+    'registers per guardian': ['register/wanted.ts maxGuardedRegisters'],
+    'changes of guardians': ['guarding/acceptors.ts maxEpochBurst'],
     'hosts that one census': ['codec/shapes.ts maxOwners'],
-    'census timeout': ['census/mayTake.ts leastMs', 'census/mayTake.ts eachMs'],
-    'registers of departed': ['guarding/over.ts mostEnded', 'guarding/over.ts endedDelays'],
-    'one dispute': ['clusterShape.ts maxUpheld', 'clusterShape.ts maxYielding'],
+    'census timeout': ['census/mayTake.ts minTimeoutMs', 'census/mayTake.ts timeoutPerMemberMs'],
+    'registers of departed': [
+      'guarding/over.ts departedRegistersToKeep',
+      'guarding/over.ts retentionReclaimDelays',
+    ],
+    'one dispute': ['clusterShape.ts maxUpheldRecords', 'clusterShape.ts maxYieldingMembers'],
     'probe before': [
       'tasks/probeTargets.ts batchSize',
-      'tasks/probeTargets.ts maxComplete',
+      'tasks/probeTargets.ts maxFullProbeSize',
       'tasks/probeTargets.ts sampleSize',
     ],
     'logs per host': ['replica/limits.ts maxLogs'],
@@ -122,19 +128,19 @@ const rows: Readonly<Record<string, Readonly<Record<string, readonly Value[]>>>>
     'one record': ['entryShape.ts maxPredecessors', 'entryShape.ts maxCertificateBytes'],
     'one update': ['replica/limits.ts maxUpdateBytes', 'replica/limits.ts maxUpdateEntries'],
     'one checkpoint': ['checkpoint/codec.ts maxCheckpointBytes'],
-    'kept in a checkpoint': ['replica/fold.ts keptSets', 'replica/fold.ts keptProofs'],
+    'kept in a checkpoint': ['replica/fold.ts retainedSets', 'replica/fold.ts retainedProofs'],
     'round trip': ['transport/protocols.ts maxRoundTripMs'],
     'connections per host': ['transport/doorkeeper.ts maxPerMember'],
     'direct message': ['codec/fields.ts maxFrameBytes'],
     'gossip message': ['transport/gossip.ts maxGossipBytes'],
-    'held addresses': ['fence/statement.ts maxHeld'],
+    'held addresses': ['fence/statement.ts maxHeldAddresses'],
     'prefixes in a range': ['fence/statement.ts maxRangePrefixes'],
     'recipients that': ['fence/steps.ts maxRecipients'],
     'interface name': ['claims/layout/attachment.ts maxIfnameBytes'],
     'input of the Podman': ['netavark/driver.ts maxInputBytes'],
     'request to the Docker': ['integrations/docker/serve.ts maxBytes'],
     'event log': ['agent/journal/journal.ts maxEntries'],
-    'history of the live map': ['api/map/history.ts keptMs', 'api/map/history.ts maxRows'],
+    'history of the live map': ['api/map/history.ts retentionMs', 'api/map/history.ts maxRows'],
   },
 };
 
@@ -167,9 +173,9 @@ const phrases: readonly (readonly [string, Value])[] = [
   ['(More than|Up to) #(?= (hosts|members form))', tuning.meshUpTo],
   ['has traded with #', traded],
   ['`quota` \\(default #', tuning.quota],
-  ['limited to #(?= lines per minute)', 'agent/journal/journal.ts maxOfCode'],
-  ['announces up to #(?= host addresses)', 'machine/host.ts maxTold'],
-  ['It checks every #', 'tasks/announcing.ts lookMs'],
+  ['limited to #(?= lines per minute)', 'agent/journal/journal.ts maxEntriesPerCode'],
+  ['announces up to #(?= host addresses)', 'machine/host.ts maxAnnouncedAddresses'],
+  ['It checks every #', 'tasks/announcing.ts checkIntervalMs'],
   ['host announces up to #', 'hostPrefixes.ts maxHostAddresses'],
   ['UDP port #(?= between| \\(`--tunnel|\\. )', 'contract/routing.ts defaultTunnelPort'],
   ['kernel table #', 'contract/routing.ts defaultExportTable'],
@@ -178,36 +184,36 @@ const phrases: readonly (readonly [string, Value])[] = [
   ["an owner's first #", 'contract/messages.ts maxHoldDowns'],
   ['proto #', 'host/network/routes/kernel.ts routeProtocol'],
   ['datagrams? to port #', 'host/lan/kernel.ts discardPort'],
-  ['answers again after #', 'host/lan/machines.ts confirmMs'],
+  ['answers again after #', 'host/lan/machines.ts confirmDelayMs'],
   ['It probes #', 'host/lan/survey.ts maxProbes'],
-  ['then every second \\(#', 'host/lan/survey.ts fullLookMs'],
-  ['limited to #(?= prefixes per pool)', 'runtime/poolFiles.ts maxMachines'],
-  ['tries its guardians for #', 'supply/offlineUse.ts patienceMs'],
-  ['Event repeats every #', 'integrations/controller/events.ts repeatMs'],
-  ['polls only #', 'integrations/controller/alarms.ts batch'],
-  ['every living host, #', 'census/heir.ts mostAsked'],
-  ['`key rotate` confirms #', 'admission/preSharedKeys.ts calledEachSecond'],
+  ['then every second \\(#', 'host/lan/survey.ts fullScanIntervalMs'],
+  ['limited to #(?= prefixes per pool)', 'runtime/poolFiles.ts maxForeignMachines'],
+  ['tries its guardians for #', 'supply/offlineUse.ts offlineDelayMs'],
+  ['Event repeats every #', 'integrations/controller/events.ts refreshIntervalMs'],
+  ['polls only #', 'integrations/controller/alarms.ts batchSize'],
+  ['every living host, #', 'census/heir.ts maxConcurrentPolls'],
+  ['`key rotate` confirms #', 'admission/preSharedKeys.ts dialsPerSecond'],
   ['only counts, for up to #', 'status/about.ts maxBlocks'],
-  ['any container in a pool of up to #', 'exchange/donor.ts oneNodePool'],
-  ['up to #(?=, or up to .* with a static area)', 'pool/blockSize.ts mostInSingles'],
-  ['up to #(?= with a static area)', 'pool/blockSize.ts mostInSinglesWithStatic'],
-  ['Below #(?= addresses, `init`)', 'cli/text/scattered.ts smallPool'],
-  ['After #(?= the host reports `words`)', 'reducer/report.ts silentAfterMs'],
-  ['waiting code `space` for #', 'supply/search.ts keepMs'],
-  ['`details` has at most #', 'contract/answer.ts maxDetails'],
-  ['the ADD waits up to #', 'claims/allocation/patience.ts otherNodeMs'],
-  ['half of `waitMs` and at most #', 'claims/allocation/patience.ts releaseMs'],
+  ['any container in a pool of up to #', 'exchange/donor.ts maxSingleNodePoolSize'],
+  ['up to #(?=, or up to .* with a static area)', 'pool/blockSize.ts maxSingleAddressBlocks'],
+  ['up to #(?= with a static area)', 'pool/blockSize.ts maxSingleBlocksWithStatic'],
+  ['Below #(?= addresses, `init`)', 'cli/text/scattered.ts smallPoolSize'],
+  ['After #(?= the host reports `words`)', 'reducer/report.ts announcementTimeoutMs'],
+  ['waiting code `space` for #', 'supply/search.ts resultRetentionMs'],
+  ['`details` has at most #', 'contract/answer.ts maxDetailsLength'],
+  ['the ADD waits up to #', 'claims/allocation/patience.ts otherNodeWaitMs'],
+  ['half of `waitMs` and at most #', 'claims/allocation/patience.ts releaseWaitMs'],
   ['at least #(?= ADDs wait)', 'verbs/waiter.ts burstSize'],
   ['removes the library.s after #', 'rundir/waiters.ts leaseMs'],
   ['JSON body of up to #', 'api/router.ts maxBodyBytes'],
   ['node holds at most #', 'tasks/watchKernel.ts maxHeld'],
-  ['consecutive checks, at least #', 'host/leaks/collector.ts apartMs'],
-  ['together forget at most #', readConstant('agent/forgetting/policy.ts mostPercent') / 100],
+  ['consecutive checks, at least #', 'host/leaks/collector.ts minCheckGapMs'],
+  ['together forget at most #', readConstant('agent/forgetting/policy.ts maxHourlyPercent') / 100],
   [
     'allows one more, up to #',
-    readConstant('agent/forgetting/policy.ts mostPercentReplaced') / 100,
+    readConstant('agent/forgetting/policy.ts maxPercentWithJoins') / 100,
   ],
-  ['operator dials up to #', 2 * readConstant('agent/forgetting/unattended.ts mostDials')],
+  ['operator dials up to #', 2 * readConstant('agent/forgetting/unattended.ts maxDials')],
   ['dials up to \\d+ hosts every #', observationIntervalMs(tuning.reclaimMs)],
   ['the join token, valid for #(?=. The manager)', flagDefault('kubernetes manage', '--ttl')],
   ["the command's `--timeout` \\(default #", flagDefault('leave', '--timeout')],
@@ -238,7 +244,7 @@ it.each(phrases)('the docs state the value of the code wherever they say "%s"', 
   expect(found.filter(({ stated }) => stated !== numberOf(value))).toEqual([]);
 });
 
-it('figuresIn parses numbers with their units, and skips link targets and code', () => {
+it('parseFigures parses numbers with their units, and skips link targets and code', () => {
   const text = '1,024 or 90%, 4s, 2 min, [1 MiB](page-2.md) and `block=32`';
   expect(parseFigures(text)).toEqual([1_024, 0.9, 4_000, 120_000, 2 ** 20]);
 });

@@ -97,7 +97,8 @@ const examples: Readonly<Record<keyof typeof rules, Examples>> = {
       { 'packages/core/src/cluster/commit/a.ts': "sliceOf(turn.state, 'writes').queue = [];" },
       { 'packages/core/src/testing/a.ts': "sliceOf(state, 'blocks').quarantined = true;" },
       {
-        'packages/core/src/cluster/handover/index.ts': "export { handoversOf } from './common.ts';",
+        'packages/core/src/cluster/handover/index.ts':
+          "export { handoverState } from './common.ts';",
       },
     ],
     good: [

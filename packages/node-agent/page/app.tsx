@@ -29,17 +29,8 @@ export function App({ feed }: { readonly feed: Feed; readonly tick: number }) {
   const [atMs, setAtMs] = useState<number>();
   const { now, usageReports } = feed;
   const snapshot = useMemo(() => (atMs === undefined ? now : feed.at(atMs)), [atMs, now, feed]);
-  const {
-    view,
-    pool,
-    choice,
-    flight: zoomTarget,
-    onView,
-    onPool,
-    onChoose,
-    onNavigate,
-    onAddress,
-  } = useNavigation(snapshot);
+  const { view, pool, choice, zoomTarget, onView, onPool, onChoose, onNavigate, onAddress } =
+    useNavigation(snapshot);
   const { pools, pieces, blocks } = snapshot;
   const isPast = atMs !== undefined;
   const localScene = useMemo(() => sceneOf(snapshot, pool), [pools, pieces, blocks, pool]);
@@ -128,7 +119,7 @@ function useNavigation({ pools, durablePools }: Snapshot) {
     view,
     pool,
     choice,
-    flight: zoomTarget,
+    zoomTarget,
     onChoose,
     onView: (next: View) => show(next, pool),
     onPool: (next: string) => show(view, next),

@@ -43,7 +43,7 @@ function definitionsIn(
   const list =
     valueDeclaration && ts.isVariableDeclaration(valueDeclaration) && valueDeclaration.initializer;
   if (!Array.isArray(value) || !list || !ts.isArrayLiteralExpression(list))
-    return [[name === 'complain' ? 'errors' : commandName(value), valueDeclaration]];
+    return [[name === 'printRefusal' ? 'errors' : commandName(value), valueDeclaration]];
   return list.elements.map((element, at) => [
     commandName(value[at]),
     checker.getSymbolAtLocation(element)?.valueDeclaration,

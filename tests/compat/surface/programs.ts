@@ -91,7 +91,7 @@ function configItems(): readonly NamedItem[] {
 }
 
 function ipamKeyItems(): readonly NamedItem[] {
-  const keys = readSourceList('packages/cni/src/contract/ipamKeys.ts', 'ours');
+  const keys = readSourceList('packages/cni/src/contract/ipamKeys.ts', 'knownKeys');
   return keys.map((key) => writtenItem(`ipam key ${key}`));
 }
 

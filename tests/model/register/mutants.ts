@@ -56,8 +56,8 @@ export const mutants: readonly Mutant[] = [
     edits: [
       [
         'grounds.ts',
-        'const from = foundedOn(rules, { owner, set }, ballot, digest, basis);',
-        "const from = foundedOn(rules, { owner, set }, ballot, digest, basis) ?? { counter: 0, proposer: '', bootNonce: '' };",
+        'const from = verifyBasis(rules, { owner, set }, ballot, digest, basis);',
+        "const from = verifyBasis(rules, { owner, set }, ballot, digest, basis) ?? { counter: 0, proposer: '', bootNonce: '' };",
       ],
     ],
     model: {
@@ -74,7 +74,7 @@ export const mutants: readonly Mutant[] = [
     edits: [
       [
         'judge.ts',
-        'if (compareBallots(ballot, record.promised) < 0) return',
+        'if (compareBallots(ballot, record.promised) < 0)\n    return',
         'if (Math.random() > 2) return',
       ],
     ],
@@ -152,8 +152,8 @@ export const mutants: readonly Mutant[] = [
     edits: [
       [
         'decideFrom.ts',
-        'const isSure = same >= quorumOf(state.set);',
-        'const isSure = same >= 1 && quorumOf(state.set) > 0;',
+        'const hasQuorum = matchCount >= quorumOf(state.set);',
+        'const hasQuorum = matchCount >= 1 && quorumOf(state.set) > 0;',
       ],
     ],
     model: { ...reader, counters: 4 },
@@ -179,8 +179,8 @@ export const mutants: readonly Mutant[] = [
     edits: [
       [
         'decideFrom.ts',
-        "if (goal?.kind !== 'write' || recognise(state, goal, current) !== 'base') return undefined;",
-        "if (goal?.kind !== 'write') return finish(state, { kind: 'decided', value: current });",
+        "if (goal?.kind !== 'write' || classifyWrite(state, goal, current) !== 'base') return undefined;",
+        "if (goal?.kind !== 'write') return finishGoal(state, { kind: 'decided', value: current });",
       ],
     ],
     model: { ...twoBallots, counters: 3, actors: [owner(['a', 'read']), heir] },
@@ -190,13 +190,13 @@ export const mutants: readonly Mutant[] = [
     edits: [
       [
         'decideFrom.ts',
-        "return advance(rules, state, ballot, top, stopStep(top, goal)) ?? made('conflict');",
-        'return seedNext(rules, state, { from: state.set, stop: { ...top.cell, ...stopStep<C>(top as never, goal), next: goal.next }, ballot: top.ballot, votes: [] } as never);',
+        'proposeStep(rules, state, ballot, highest, reconfigurationStep(highest, goal))',
+        'seedNextGuardians(rules, state, { from: state.set, stop: { ...highest.cell, ...reconfigurationStep<C>(highest as never, goal), next: goal.next }, ballot: highest.ballot, votes: [] } as never)',
       ],
       [
         'decideFrom.ts',
-        'import { advance, askAll, finish, repropose }',
-        'import { advance, askAll, finish, seedNext, repropose }',
+        'import { finishGoal, proposeStep, repropose, sendRequests }',
+        'import { proposeStep, sendRequests, finishGoal, seedNextGuardians, repropose }',
       ],
       [
         'seed.ts',
@@ -211,8 +211,8 @@ export const mutants: readonly Mutant[] = [
     edits: [
       [
         'decideFrom.ts',
-        'if (top.cell.next !== undefined) return',
-        "if (top.cell.next !== undefined && goal.kind === 'move') return",
+        'if (highest.cell.next !== undefined)\n    return',
+        "if (highest.cell.next !== undefined && goal.kind === 'move') return",
       ],
       ['cell.ts', 'if (cell.next !== undefined) return undefined;', ''],
     ],

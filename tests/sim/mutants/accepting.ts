@@ -18,8 +18,8 @@ export const acceptMutants: readonly Mutant[] = [
       {
         file: recipientFile,
         search:
-          'else if (message.counter > last + 1) askForMissing(turn, from, last);\n  else if (message.counter === last + 1)',
-        replace: 'else if (message.counter > last)',
+          'else if (message.counter > lastCounter + 1) requestMissingGrants(turn, from, lastCounter);\n  else if (message.counter === lastCounter + 1)',
+        replace: 'else if (message.counter > lastCounter)',
       },
       {
         file: changeFile,
@@ -32,12 +32,16 @@ export const acceptMutants: readonly Mutant[] = [
     name: 'acceptAnyCounter',
     says: 'any grant addressed to this member is accepted, whatever its counter',
     patches: [
-      { file: recipientFile, search: 'if (message.counter <= stored)', replace: 'if (false)' },
+      {
+        file: recipientFile,
+        search: 'if (message.counter <= storedCounter)',
+        replace: 'if (false)',
+      },
       {
         file: recipientFile,
         search:
-          'else if (message.counter > last + 1) askForMissing(turn, from, last);\n  else if (message.counter === last + 1)',
-        replace: 'else if (message.counter > last)',
+          'else if (message.counter > lastCounter + 1) requestMissingGrants(turn, from, lastCounter);\n  else if (message.counter === lastCounter + 1)',
+        replace: 'else if (message.counter > lastCounter)',
       },
       {
         file: changeFile,
@@ -120,7 +124,7 @@ export const acceptMutants: readonly Mutant[] = [
     'inNotRaised',
     'the counter of accepted grants is not written',
     changeFile,
-    'const next = { ...taken.value, ...counted(estate, from, counter, change) };',
-    'const next = { ...taken.value, ...counted(estate, from, last, change) };',
+    'const next = { ...result.value, ...countersAfterAccept(estate, from, counter, change) };',
+    'const next = { ...result.value, ...countersAfterAccept(estate, from, last, change) };',
   ),
 ];

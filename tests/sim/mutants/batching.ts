@@ -2,14 +2,14 @@
 import { type Mutant, mutant, withSituation } from './types.ts';
 
 const batchesFile = 'cluster/replication/batches.ts';
-const sendCondition = 'if (this.#window.sent <= gossipPace.atOnce) this.#send(to);';
+const sendCondition = 'if (this.#window.sent <= gossipLimits.atOnce) this.#send(to);';
 
 export const batchMutants: readonly Mutant[] = [
   mutant(
     'batchNeverSent',
     'a batch of gossip is sent only when it is full',
     batchesFile,
-    'for (const to of [...this.#waiting.keys()]) this.#send(to);',
+    'for (const to of [...this.#pendingBatches.keys()]) this.#send(to);',
     '',
   ),
   mutant(

@@ -13,8 +13,8 @@ export const staleStateMutants: readonly Mutant[] = [
       'unknownStartGuards',
       'a node that finds an unknown start in its register keeps acting as a guardian',
       adoptFile,
-      "  feedAll(turn, { type: 'suspect', reason });\n  raise",
-      '  if (reason === undefined) feedAll(turn, { type: undefined as never, reason });\n  raise',
+      "  stepAcceptors(turn, { type: 'suspect', reason });\n  raiseAlarm",
+      '  if (reason === undefined) stepAcceptors(turn, { type: undefined as never, reason });\n  raiseAlarm',
     ),
   ),
   withSituation('forgottenStop', {
@@ -23,19 +23,20 @@ export const staleStateMutants: readonly Mutant[] = [
     patches: [
       {
         file: ownFile,
-        search: 'if (register.writing === undefined && wereReplaced(turn, proposing))',
-        replace: 'if (register.writing === null && wereReplaced(turn, proposing))',
+        search: 'if (register.writing === undefined && hasNewerGuardians(turn, proposing))',
+        replace: 'if (register.writing === null && hasNewerGuardians(turn, proposing))',
       },
       {
         file: ownFile,
         search:
-          'return wereReplaced(turn, proposing)\n        ? askSuccessors(turn, proposing)\n        : adoptRead(turn, outcome.value);',
+          'return hasNewerGuardians(turn, proposing)\n        ? rereadFromLatest(turn, proposing)\n        : adoptRead(turn, outcome.value);',
         replace: 'return adoptRead(turn, outcome.value);',
       },
       {
         file: roundsFile,
-        search: 'if (wereReplaced(turn, recovery.proposing)) {',
-        replace: 'if (recovery.proposing === null && wereReplaced(turn, recovery.proposing)) {',
+        search: 'if (hasNewerGuardians(turn, recovery.proposing)) {',
+        replace:
+          'if (recovery.proposing === null && hasNewerGuardians(turn, recovery.proposing)) {',
       },
     ],
   }),
@@ -45,8 +46,8 @@ export const staleStateMutants: readonly Mutant[] = [
       'censusBeforeFence',
       "a census is answered before the owners' acceptors have durably stopped voting",
       participantFile,
-      '  if (!fenceAll(turn, counting)) return undefined;\n',
-      '  fenceAll(turn, counting);\n',
+      '  if (!stopVotingForCensus(turn, poll)) return undefined;\n',
+      '  stopVotingForCensus(turn, poll);\n',
     ),
   ),
   {
@@ -96,8 +97,8 @@ export const staleStateMutants: readonly Mutant[] = [
       'openWhenEnded',
       'a start that finds its member gone leaves its blocks open',
       'cluster/blocks/letGo.ts',
-      '  if (state.register.isRead || estate.sealed) letGo(turn, estate);\n  else learnSeal(turn);\n',
-      '  if (state.register.isRead && !estate.sealed) letGo(turn, estate);\n',
+      '  if (state.register.isRead || estate.sealed) closeUnownedBlocks(turn, estate);\n  else closeAllIfSealed(turn);\n',
+      '  if (state.register.isRead && !estate.sealed) closeUnownedBlocks(turn, estate);\n',
     ),
   ),
   withSituation(
@@ -106,8 +107,8 @@ export const staleStateMutants: readonly Mutant[] = [
       'addWithoutKeystone',
       'a member that does not own the keystone adds pools',
       'cluster/exchange/addPool.ts',
-      '  return shown?.record === holding?.record && shown?.disputed === false ? holding : undefined;',
-      '  return holding ?? (shown && estateOf(state).holdings[0]);',
+      'return viewEntry?.record === holding?.record && viewEntry?.disputed === false\n    ? holding\n    : undefined;',
+      'return holding ?? (viewEntry && estateOf(state).holdings[0]);',
     ),
   ),
   withSituation(
@@ -116,8 +117,8 @@ export const staleStateMutants: readonly Mutant[] = [
       'openBeforeNoted',
       'a block is renamed into place before its journal entry is durable',
       'testing/machine/modelBlocks.ts',
-      "  if (!notes.set(each.block, 'open')) return 'waiting';\n  each.isAside = false;\n  each.isMarked = true;\n  each.where = 'open';\n",
-      "  each.isAside = false;\n  each.isMarked = true;\n  each.where = 'open';\n  if (!notes.set(each.block, 'open')) return 'waiting';\n",
+      "  if (!notes.set(block.block, 'open')) return 'waiting';\n  block.isStaged = false;\n  block.hasMarker = true;\n  block.location = 'open';\n",
+      "  block.isStaged = false;\n  block.hasMarker = true;\n  block.location = 'open';\n  if (!notes.set(block.block, 'open')) return 'waiting';\n",
     ),
   ),
 ];

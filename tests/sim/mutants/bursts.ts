@@ -21,12 +21,12 @@ export const bursts: readonly Mutant[] = [
     patches: [
       {
         file: 'cluster/supply/watermarks.ts',
-        search: 'env.nowMs - freshMs) >= count) return;',
-        replace: 'env.nowMs - freshMs) < 0) return;',
+        search: 'env.nowMs - justOpenedMs) >= count) return;',
+        replace: 'env.nowMs - justOpenedMs) < 0) return;',
       },
       {
         file: 'cluster/supply/wishes.ts',
-        search: 'count - freeFor(state, pool, excluded) : 0;',
+        search: 'count - countFreeOutside(state, pool, excluded) : 0;',
         replace: 'count : 0;',
       },
     ],
@@ -38,8 +38,8 @@ export const bursts: readonly Mutant[] = [
     patches: [
       {
         file: 'cluster/exchange/asker.ts',
-        search: 'Math.min(enough, fair);',
-        replace: 'Math.min(pool.blockLength, fair);',
+        search: 'Math.min(backlogLength, fairLength);',
+        replace: 'Math.min(pool.blockLength, fairLength);',
       },
     ],
   },
@@ -58,7 +58,7 @@ export const bursts: readonly Mutant[] = [
     patches: [
       {
         file: 'cluster/commit/commit.ts',
-        search: 'withJoinedGrants(turn, intents)',
+        search: 'withMergedGrants(turn, intents)',
         replace: 'intents',
       },
     ],

@@ -49,7 +49,7 @@ const votingMutants: readonly Mutant[] = [
     'checkpointUnlocked',
     'a member that has voted supports another base',
     voteFile,
-    'voted && canStillWin(turn, voted) ? voted : undefined',
+    'lastVote && canStillWin(turn, lastVote) ? lastVote : undefined',
     'undefined',
   ),
   situationMutant(
@@ -73,7 +73,7 @@ const votingMutants: readonly Mutant[] = [
     'checkpointFewerVoters',
     'a cut may leave out living members',
     voteFile,
-    '!livingMembers(turn).every(has)',
+    '!currentMembers(turn).every(has)',
     'false',
   ),
   situationMutant(
@@ -81,7 +81,7 @@ const votingMutants: readonly Mutant[] = [
     'checkpointEmptyCut',
     'a cut need not remove most entries',
     voteFile,
-    '2 * entriesLeftBy(replica, computed.base) > entriesAfterCut(replica)',
+    '2 * entriesAfterBase(replica, computed.base) > entriesAfterCut(replica)',
     'false',
   ),
   {
@@ -121,7 +121,7 @@ const retentionMutants: readonly Mutant[] = [
     'checkpointDropsTail',
     'entries after the cut are dropped',
     'replica/adopt.ts',
-    '!tombstones.has(place.publisher) && OwnContent.keep(content, place)',
+    '!tombstones.has(position.publisher) && OwnContent.keep(content, position)',
     'false',
   ),
   situationMutant(
@@ -137,7 +137,7 @@ const retentionMutants: readonly Mutant[] = [
     'checkpointNothingOld',
     'no record counts as passed by a base',
     'ownership/records.ts',
-    'this.base?.hasReached(pool, prefixOf(prefix), version) === true',
+    'this.base?.hasVersionAtLeast(pool, prefixOf(prefix), version) === true',
     'false',
   ),
   situationMutant(
@@ -169,8 +169,8 @@ const retentionMutants: readonly Mutant[] = [
     'baseDropsMembers',
     'a base drops the announcements of living members',
     foldFile,
-    'sequence >= known',
-    'sequence > known',
+    'sequence >= latestSequence',
+    'sequence > latestSequence',
   ),
   situationMutant(
     'pendingAcross',
@@ -185,7 +185,7 @@ const retentionMutants: readonly Mutant[] = [
     'checkpointLeavesOpen',
     'blocks that a base gives to another member stay open',
     'cluster/blocks/disputes.ts',
-    "for (const { pool, prefix } of blocks) shut(turn, 'doubt', pool, prefix);",
+    "for (const { pool, prefix } of blocks) closeBlock(turn, 'doubt', pool, prefix);",
     '',
   ),
 ];
@@ -196,8 +196,8 @@ const trustMutants: readonly Mutant[] = [
     'checkpointOneWitness',
     'one witness confirms a checkpoint',
     trustFile,
-    'const leastWitnesses = 2;',
-    'const leastWitnesses = 1;',
+    'const minWitnesses = 2;',
+    'const minWitnesses = 1;',
   ),
   situationMutant(
     'sponsorWithKnownKeys',
@@ -212,7 +212,7 @@ const trustMutants: readonly Mutant[] = [
     'checkpointOverGuardians',
     'guardians cannot object to a checkpoint',
     trustFile,
-    'opposed.length < needed && ',
+    'dissentingGuardians.length < needed && ',
     '',
   ),
   situationMutant(
@@ -228,7 +228,7 @@ const trustMutants: readonly Mutant[] = [
     'checkpointFromAnySponsor',
     'a joining node takes any signed checkpoint',
     trustFile,
-    'offered.independent >= leastWitnesses',
+    'offered.independent >= minWitnesses',
     'true',
   ),
   situationMutant(
@@ -244,7 +244,7 @@ const trustMutants: readonly Mutant[] = [
     says: 'a peer that changes its report keeps the turn to be downloaded from',
     situation: 'reportsWithoutEnd',
     patches: [
-      { file: noticesFile, search: 'Math.max(known?.askAtMs ?? 0, firstMs)', replace: '0' },
+      { file: noticesFile, search: 'Math.max(lastReport?.askAtMs ?? 0, earliestMs)', replace: '0' },
       {
         file: 'cluster/checkpoints/download.ts',
         search: 'if (report !== undefined)',
@@ -268,8 +268,8 @@ const neverAdopted = situationMutant(
   'checkpointNeverTaken',
   'a quorum of living members votes for a base, and no member takes it',
   'cluster/checkpoints/vote.ts',
-  'if (base !== undefined) take(',
-  'if (false) take(',
+  'if (base !== undefined)\n    beginAdoption(',
+  'if (false) beginAdoption(',
 );
 
 export const checkpoints: readonly Mutant[] = [

@@ -18,7 +18,7 @@ export const durable: readonly Mutant[] = [
     'durableOpenedBare',
     'a block opens without the claims of its durable addresses',
     `${agent}/rundir/blocks.ts`,
-    'context.prepare?.(block, aside)',
+    'context.prepare?.(block, preparedDir)',
     'undefined',
   ),
   killedBy(
@@ -26,7 +26,7 @@ export const durable: readonly Mutant[] = [
     'durableOverwritten',
     'a new binding replaces the others of its block',
     'estate/durable.ts',
-    '[...before, entry]',
+    '[...oldEntries, entry]',
     '[entry]',
   ),
   killedBy(
@@ -34,7 +34,7 @@ export const durable: readonly Mutant[] = [
     'durableDroppedUnconfirmed',
     'a start drops claims before it has confirmed its register',
     addressesFile,
-    'else if (!knowsDurable(state)) return false;',
+    'else if (!mayChangeDurable(state)) return false;',
     '',
   ),
   killedBy(
@@ -58,7 +58,7 @@ export const durable: readonly Mutant[] = [
     'durableNotReopened',
     'a lost block with durable addresses does not open again',
     'cluster/supply/offlineMarks.ts',
-    'hasDurable(turn.state, block)',
+    'hasDurableAddress(turn.state, block)',
     'false',
   ),
   killedBy(
@@ -66,7 +66,7 @@ export const durable: readonly Mutant[] = [
     'durableForgottenUnconfirmed',
     'a forget needs no confirmation of durable addresses',
     'estate/durable.ts',
-    'count === 0 || count === confirmed',
+    'count === 0 || count === confirmedCount',
     'true',
   ),
   killedBy(
@@ -74,7 +74,7 @@ export const durable: readonly Mutant[] = [
     'durableNotAnnounced',
     'a member does not announce its durable addresses',
     'cluster/members/announce.ts',
-    'durableNews(turn)',
+    'durableToAnnounce(turn)',
     'undefined',
   ),
   inheritanceMutant(
@@ -82,7 +82,7 @@ export const durable: readonly Mutant[] = [
     'durableNotSealed',
     'a seal drops the bindings that it should carry',
     'estate/recovery.ts',
-    '...(keepsDurable && boundOf(holding)),',
+    '...(keepsDurable && durableFieldsOf(holding)),',
     '',
   ),
   inheritanceMutant(
@@ -90,7 +90,7 @@ export const durable: readonly Mutant[] = [
     'durableRestedToReserve',
     'a hold-down of a block with bindings ends in the reserve',
     'estate/change.ts',
-    'withBindingsKept(part)',
+    'openIfBound(part)',
     'part',
   ),
   inheritanceMutant(
@@ -106,7 +106,7 @@ export const durable: readonly Mutant[] = [
     'durableArrivesAsReserve',
     'a block with bindings is accepted as reserve',
     'estate/durableTransfer.ts',
-    'withBindingsKept(withUniqueKeys(estate, holding))',
+    'openIfBound(withUniqueKeys(estate, holding))',
     'withUniqueKeys(estate, holding)',
   ),
   inheritanceMutant(
@@ -114,7 +114,7 @@ export const durable: readonly Mutant[] = [
     'durableKeyTwice',
     'an heir stores one key for two addresses',
     'estate/durableTransfer.ts',
-    'taken.has(unique)',
+    'usedKeys.has(unique)',
     'false',
   ),
   inheritanceMutant(
@@ -122,7 +122,7 @@ export const durable: readonly Mutant[] = [
     'durableNotSent',
     'a grant message omits the bindings',
     'cluster/exchange/outbox.ts',
-    '...boundOf(entry),',
+    '...durableFieldsOf(entry),',
     '',
   ),
   inheritanceMutant(
@@ -138,7 +138,7 @@ export const durable: readonly Mutant[] = [
     'durableNotTakenBack',
     'a take-back drops the bindings',
     'estate/recovery.ts',
-    '...boundOf(entry),',
+    '...durableFieldsOf(entry),',
     '',
   ),
   inheritanceMutant(
@@ -146,7 +146,7 @@ export const durable: readonly Mutant[] = [
     'durableNotPassedOn',
     'a sealed donor passes a block on without its bindings',
     'estate/recovery.ts',
-    ', ...boundOf(taken)',
+    ',\n    ...durableFieldsOf(returnedGrant)',
     '',
   ),
   inheritanceMutant(
@@ -154,7 +154,7 @@ export const durable: readonly Mutant[] = [
     'durableTransferUncounted',
     'a force-forget ignores bindings in an outbox',
     'cluster/guarding/durable.ts',
-    'countIn(transfers)',
+    'countBindings(transfers)',
     '0',
   ),
   inheritanceMutant(
@@ -162,7 +162,7 @@ export const durable: readonly Mutant[] = [
     'durableNamedEarly',
     'names enter a register that an older guardian must read',
     'cluster/members/durable.ts',
-    'levels.of(each) >= inheritanceLevel',
+    'levels.of(each) >= durableInheritanceLevel',
     'true',
   ),
 ];

@@ -12,14 +12,14 @@ export const encryption: readonly Mutant[] = [
     'tunnelKeyEarly',
     'a node announces its tunnel key while a member cannot read it',
     offerFile,
-    'tunnelKey && isReadByAll(parts)',
+    'tunnelKey && allSupportEncryption(parts)',
     'tunnelKey',
   ),
   mutant(
     'tunnelLevelUnused',
     'a node gives up its way back to 0.4.0 although no member encrypts',
     offerFile,
-    'tunnelKey === undefined && !isRequested(parts)',
+    'tunnelKey === undefined && !isEncryptionRequested(parts)',
     'false',
   ),
   mutant(

@@ -30,7 +30,7 @@ export const floorMutants: readonly Mutant[] = [
       'noFloorAtTakeBack',
       'a grant below the floor of a departed recipient is taken back',
       'cluster/recovery/endGrants.ts',
-      '  return isBelowFloor(ended, donor, entry);',
+      '  return isBelowFloor(sealedRegister, donor, entry);',
       '  return false;',
     ),
   ),

@@ -11,8 +11,8 @@ export const grantMutants: readonly Mutant[] = [
     'keepWhatIsGiven',
     "granted space stays in the donor's holdings",
     changeFile,
-    '    holdings: left,',
-    '    holdings: left.length < 0 ? left : estate.holdings,',
+    '    holdings: remaining,',
+    '    holdings: remaining.length < 0 ? remaining : estate.holdings,',
   ),
   mutant(
     'outNotRaised',
@@ -25,7 +25,7 @@ export const grantMutants: readonly Mutant[] = [
     'forgetOutbox',
     'a grant is sent once and not kept until it is acknowledged',
     changeFile,
-    '{ to, counter, record, ...carried, ...(change.rest && { rest: true }) },',
+    '{ to, counter, record, ...grantFields, ...(change.rest && { rest: true }) },',
     '',
   ),
   mutant(
@@ -55,8 +55,8 @@ export const grantMutants: readonly Mutant[] = [
       'believeCounters',
       'a counter above the last sent grant counts as an acknowledgement',
       donorFile,
-      '  if (inCounter > given) {',
-      '  if (inCounter > given + 1_000_000) {',
+      '  if (inCounter > grantCount) {',
+      '  if (inCounter > grantCount + 1_000_000) {',
     ),
   ),
   withSituation(
@@ -110,8 +110,8 @@ export const grantMutants: readonly Mutant[] = [
     'staleProvesRollback',
     'an old request counts as proof that its sender was rolled back',
     donorFile,
-    'const isProven = denies !== undefined && denies <= acknowledged && inCounter < denies;',
-    'const isProven = denies === undefined || inCounter < denies;',
+    'const isDenialProven = denies !== undefined && denies <= acknowledged && inCounter < denies;',
+    'const isDenialProven = denies === undefined || inCounter < denies;',
   ),
   {
     name: 'noTrace',

@@ -11,25 +11,25 @@ export const guardians: readonly Mutant[] = [
     patches: [
       {
         file: decideFromFile,
-        search:
-          "return advance(rules, state, ballot, top, stopStep(top, goal)) ?? made('conflict');",
+        search: 'proposeStep(rules, state, ballot, highest, reconfigurationStep(highest, goal))',
         replace:
-          'return seedNext(rules, state, { from: state.set, stop: { ...top.cell, ...stopStep<C>(top as never, goal), next: goal.next }, ballot: top.ballot, votes: [] } as never);',
+          'seedNextGuardians(rules, state, { from: state.set, stop: { ...highest.cell, ...reconfigurationStep<C>(highest as never, goal), next: goal.next }, ballot: highest.ballot, votes: [] } as never)',
       },
       {
         file: decideFromFile,
-        search: '    return advance(rules, state, standing, current, stopStep(current, goal));',
+        search:
+          '    return proposeStep(rules, state, standing, current, reconfigurationStep(current, goal));',
         replace: '    return undefined;',
       },
       {
         file: decideFromFile,
-        search: 'import { advance, askAll, finish, repropose }',
-        replace: 'import { advance, askAll, finish, seedNext, repropose }',
+        search: 'import { finishGoal, proposeStep, repropose, sendRequests }',
+        replace: 'import { proposeStep, sendRequests, finishGoal, seedNextGuardians, repropose }',
       },
       {
         file: 'register/seed.ts',
-        search: '  return counted.size >= quorumOf(set);',
-        replace: '  return counted.size >= 0;',
+        search: '  return validVoters.size >= quorumOf(set);',
+        replace: '  return validVoters.size >= 0;',
       },
     ],
   },
@@ -39,14 +39,14 @@ export const guardians: readonly Mutant[] = [
     patches: [
       {
         file: 'register/proposer.ts',
-        search: 'if (Object.keys(voted.votes).length < quorumOf(set)) return still(next);',
+        search: 'if (Object.keys(nextPhase.votes).length < quorumOf(set)) return noEffects(next);',
         replace:
-          'if (Object.keys(voted.votes).length < (phase.held.cell.next === undefined ? quorumOf(set) : 1)) return still(next);',
+          'if (Object.keys(nextPhase.votes).length < (phase.held.cell.next === undefined ? quorumOf(set) : 1)) return noEffects(next);',
       },
       {
         file: 'register/seed.ts',
-        search: '  return counted.size >= quorumOf(set);',
-        replace: '  return counted.size >= 1;',
+        search: '  return validVoters.size >= quorumOf(set);',
+        replace: '  return validVoters.size >= 1;',
       },
     ],
   },
@@ -57,8 +57,8 @@ export const guardians: readonly Mutant[] = [
     patches: [
       {
         file: decideFromFile,
-        search: 'if (top.cell.next !== undefined) return',
-        replace: "if (top.cell.next !== undefined && goal.kind === 'move') return",
+        search: 'if (highest.cell.next !== undefined)\n    return',
+        replace: "if (highest.cell.next !== undefined && goal.kind === 'move') return",
       },
       {
         file: 'register/cell.ts',
@@ -116,7 +116,7 @@ export const guardians: readonly Mutant[] = [
       'deadOwnerWaits',
       "a dead owner's guardians replace one of their own only after the reclaim delay",
       'cluster/recovery/watchKept.ts',
-      '  substituteSoon(turn, owner);',
+      '  scheduleSubstitution(turn, owner);',
       '',
     ),
   ),
@@ -126,7 +126,7 @@ export const guardians: readonly Mutant[] = [
       'noVoteForSubstitute',
       'guardians vote for a replacement only after the reclaim delay',
       'cluster/guarding/othersChanges.ts',
-      ' || isSubstitution(turn, set, next)',
+      '||\n    isSubstitution(turn, set, next)',
       '',
     ),
   ),
@@ -136,8 +136,8 @@ export const guardians: readonly Mutant[] = [
       'fourForAll',
       'nine members have sets of four guardians',
       'register/guardians.ts',
-      'largeSetFrom = 9;',
-      'largeSetFrom = 10;',
+      'minMembersForLargeSet = 9;',
+      'minMembersForLargeSet = 10;',
     ),
   ),
   withSituation(
@@ -156,7 +156,7 @@ export const guardians: readonly Mutant[] = [
       'moveWithoutQuorum',
       'an owner without a quorum starts to replace the guardians that it cannot reach',
       'cluster/register/lost.ts',
-      'if (steady.length < quorumOf(set)) return [];',
+      'if (stable.length < quorumOf(set)) return [];',
       '',
     ),
   ),
@@ -166,8 +166,8 @@ export const guardians: readonly Mutant[] = [
       'shrinkEarly',
       'a set shrinks to three guardians before the reclaim delay',
       'cluster/register/guardians.ts',
-      'others.length >= Math.min(smallSet, inOffice.length)',
-      'others.length >= guardedFrom',
+      'others.length >= Math.min(smallSetSize, current.length)',
+      'others.length >= minGuardedMembers',
     ),
   ),
 ];

@@ -75,7 +75,7 @@ export const nameLog: readonly Mutant[] = [
     'logFourthVoter',
     'a replica that lost its volume becomes a voter beside its former self',
     'nameLog/voters.ts',
-    'heardMs(replica, voter) > spareSinceMs',
+    'lastContactMs(replica, voter) > standbyReadySinceMs',
     'isReachable(replica, voter)',
   ),
   killedBySituation(
@@ -91,7 +91,7 @@ export const nameLog: readonly Mutant[] = [
     'logNeverCurrent',
     'a slow member never becomes a voter of a busy log',
     'nameLog/voters.ts',
-    'nowMs - firstMissing.appliedMs < silenceMs',
+    'nowMs - firstMissing.appliedMs < peerTimeoutMs',
     'false',
   ),
   killedBySeeds(
@@ -105,7 +105,7 @@ export const nameLog: readonly Mutant[] = [
     'logNameIgnored',
     'a name that has an address gets another',
     'nameLog/execute.ts',
-    'existing(draft, request) ??',
+    'existingBinding(draft, request) ??',
     '',
   ),
   killedBySituation(
@@ -113,7 +113,7 @@ export const nameLog: readonly Mutant[] = [
     'logLeavesEarly',
     'a voter leaves before it is replaced',
     'nameLog/status.ts',
-    '&& !votes && areVotersInformed(replica)',
+    '&& !isSelfVoter && isVoterListStored(replica)',
     '',
   ),
   killedBySeeds(
@@ -128,7 +128,7 @@ export const nameLog: readonly Mutant[] = [
     'logSilentLoss',
     'a census hides that it may have lost allocations',
     'nameLog/census.ts',
-    'if (mayHaveLost)',
+    'if (mayHaveLostChanges)',
     'if (false)',
   ),
   killedBySituation(
@@ -200,7 +200,7 @@ export const nameLog: readonly Mutant[] = [
     'logLateCallInherited',
     'a new leader overlooks the commands of an inherited entry',
     'nameLog/election.ts',
-    'inherited ?? replica.storage.head.at',
+    'inheritedEntry ?? replica.storage.head.at',
     'replica.storage.head.at',
   ),
   killedByLateCall(

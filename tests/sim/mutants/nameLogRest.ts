@@ -23,7 +23,7 @@ export const nameLogSleepMutants: readonly Mutant[] = [
     'a is cut off',
     'logRestsForever',
     'a rest never ends',
-    'rest.leftMs -= restedMs;',
+    'sleep.remainingMs -= sleptMs;',
     '',
   ),
   sleepMutant(
@@ -44,21 +44,21 @@ export const nameLogSleepMutants: readonly Mutant[] = [
     'only a follower wakes',
     'logWakesAlone',
     'a follower that wakes gives up its resting leader',
-    'nowMs - following.heardMs >= silenceMs / 2',
+    'nowMs - following.lastContactMs >= peerTimeoutMs / 2',
     'false',
   ),
   sleepMutant(
     'a spare member',
     'logRestsWithSpare',
     'a rest delays the replacement of a voter',
-    'spareSinceMs !== undefined',
+    'standbyReadySinceMs !== undefined',
     'false',
   ),
   sleepMutant(
     'a leaving voter',
     'logTrustsRestedContact',
     'the leader changes the voters by what it knew before its rest',
-    'rest.stoodAtMs = replica.nowMs',
+    'sleep.pausedAtMs = replica.nowMs',
     '',
   ),
   writerMutant(
@@ -79,7 +79,7 @@ export const nameLogSleepMutants: readonly Mutant[] = [
     'another transaction',
     'logMergeOvertaken',
     'a transaction overtakes the sync of a merge',
-    'this.#barrier?.syncNow();',
+    'this.#fileToSync?.syncNow();',
     '',
   ),
 ];

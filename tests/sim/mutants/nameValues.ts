@@ -32,15 +32,15 @@ export const nameValues: readonly Mutant[] = [
     'valueLostInRename',
     'a rename drops the value',
     'nameLog/update.ts',
-    'value = held[0]?.value,',
+    'value = current[0]?.value,',
     'value,',
   ),
   killedBySeeds(
     'valueUpdatesOnePool',
     'an update changes only one pool of the name',
     'nameLog/update.ts',
-    'rewrite(space, command, held)',
-    'rewrite(space, command, held.slice(0, 1))',
+    'rewriteRows(workspace, command, current)',
+    'rewriteRows(workspace, command, current.slice(0, 1))',
   ),
   killedBySeeds(
     'valueRenameUnrepeatable',
@@ -60,7 +60,7 @@ export const nameValues: readonly Mutant[] = [
     'valueSilentlyDropped',
     'an allocation confirms a value that it does not store',
     'nameLog/execute.ts',
-    'otherValue(draft, request) ??',
+    'refuseOtherValue(draft, request) ??',
     '',
   ),
   killedBySeeds(
@@ -74,7 +74,7 @@ export const nameValues: readonly Mutant[] = [
     'valueAllocatedTwice',
     'a snapshot reports a recreated name without its release',
     'nameLog/apply.ts',
-    ' && twin?.value !== undefined',
+    ' && otherRow?.value !== undefined',
     '',
   ),
   killedByScript(

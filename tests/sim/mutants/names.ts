@@ -14,7 +14,7 @@ export const names: readonly Mutant[] = [
     'nameNotSent',
     'a node tells no peer of a new name',
     replicateFile,
-    "if (added.length > 0) sendAll(turn, { type: 'names', bindings: added });",
+    "if (added.length > 0) broadcast(turn, { type: 'names', bindings: added });",
     '',
   ),
   situationMutant(
@@ -38,7 +38,7 @@ export const names: readonly Mutant[] = [
     'nameNotStored',
     'a restart forgets all names',
     scheduleFile,
-    'merge(names, stored);',
+    'mergeBindings(names, stored);',
     '',
   ),
   situationMutant(
@@ -54,7 +54,7 @@ export const names: readonly Mutant[] = [
     'nameExpiresHeldDown',
     'the time of a name runs during the hold-down',
     ownNamesFile,
-    "if (holding?.use === 'resting') return heldDown(names, known);",
+    "if (holding?.use === 'resting') return holdDownBinding(names, current);",
     '',
   ),
   situationMutant(
@@ -102,7 +102,7 @@ export const names: readonly Mutant[] = [
     'lastResortTwice',
     'two kept addresses are fetched for one container',
     'cluster/names/awaited.ts',
-    'fetching(turn, names, pool) >=',
+    'countLastResortFetches(turn, names, pool) >=',
     '0 >=',
   ),
   situationMutant(
@@ -126,7 +126,7 @@ export const names: readonly Mutant[] = [
     'offlineCalledInUse',
     'a donor refuses an offline block as if it might grant it soon',
     'cluster/exchange/certain.ts',
-    'isMarkedOffline(turn.state, pool.name, block)',
+    'isOfflineBlock(turn.state, pool.name, block)',
     'false',
   ),
   situationMutant(
@@ -150,7 +150,7 @@ export const names: readonly Mutant[] = [
     'keptNotPromised',
     'a kept block is granted only on a second request',
     'cluster/exchange/certain.ts',
-    "if (block?.phase === 'open') return { closes: true };",
+    "if (block?.phase === 'open') return { shouldClose: true };",
     '',
   ),
   situationMutant(
@@ -158,8 +158,8 @@ export const names: readonly Mutant[] = [
     'drainRateLimited',
     'the rate limit stops the names of a drained node',
     'cluster/exchange/donor.ts',
-    'keptCost = 1 / 12',
-    'keptCost = 1 / 4',
+    'stickyGrantTokens = 1 / 12',
+    'stickyGrantTokens = 1 / 4',
   ),
   situationMutant(
     'lastResortContended',
@@ -174,7 +174,7 @@ export const names: readonly Mutant[] = [
     'nameNeverExpires',
     'a name keeps its address for ever',
     tableFile,
-    "binding.key === '' || untilOf(turn.state, binding) <= wallOf(turn)",
+    "binding.key === '' || expiresAtMs(turn.state, binding) <= wallClockMs(turn)",
     "binding.key === ''",
   ),
   situationMutant(

@@ -14,8 +14,8 @@ export const offline: readonly Mutant[] = [
     'offlineOpenedLate',
     'a node that is cut off waits ten minutes before it opens its offline blocks',
     useFile,
-    'patienceMs = 5_000',
-    'patienceMs = 600_000',
+    'offlineDelayMs = 5_000',
+    'offlineDelayMs = 600_000',
   ),
   situationMutant(
     'rebootedAlone',
@@ -30,8 +30,8 @@ export const offline: readonly Mutant[] = [
     'offlineNotOpened',
     'a start without a quorum does not open its offline blocks',
     useFile,
-    'openUnconfirmed(turn, block);\n  return found().length > 0;',
-    ';\n  return found().length > 0;',
+    'openUnconfirmed(turn, block);\n  return foundKeys().length > 0;',
+    ';\n  return foundKeys().length > 0;',
   ),
   situationMutant(
     'rebootedOften',
@@ -54,15 +54,15 @@ export const offline: readonly Mutant[] = [
     'offlineClockSetBack',
     'a clock that is set back extends the time',
     useFile,
-    'wallMs < seenAtMs || isUnset',
-    'isUnset',
+    'wallMs < seenAtMs || isClockUnset',
+    'isClockUnset',
   ),
   situationMutant(
     'clockBehind',
     'offlineClockCatchesUp',
     'an unset clock counts once it has run long enough',
     useFile,
-    'wallMs < seenAtMs || isUnset',
+    'wallMs < seenAtMs || isClockUnset',
     'wallMs < seenAtMs',
   ),
   situationMutant(
@@ -70,7 +70,7 @@ export const offline: readonly Mutant[] = [
     'offlineReleasedMarked',
     'a block returns to the reserve before its mark is gone',
     recordFile,
-    'if (isMarkedOffline(turn.state, pool, prefix))',
+    'if (isOfflineBlock(turn.state, pool, prefix))',
     'if (false)',
   ),
   situationMutant(
@@ -86,8 +86,8 @@ export const offline: readonly Mutant[] = [
     'offlineKeptOnLeave',
     'a leaving node keeps its marks',
     recordFile,
-    'state.isLeaving ? [] : choose(',
-    'choose(',
+    'state.isLeaving ? [] : chooseOfflineBlocks(',
+    'chooseOfflineBlocks(',
   ),
   {
     name: 'offlineClosedForOthers',
@@ -97,12 +97,12 @@ export const offline: readonly Mutant[] = [
     patches: [
       {
         file: 'cluster/blocks/shut.ts',
-        search: '!isMarkedOffline(turn.state, pool, prefix) && ',
+        search: '!isOfflineBlock(turn.state, pool, prefix) && ',
         replace: '',
       },
       {
         file: 'cluster/exchange/stock.ts',
-        search: ' || isMarkedOffline(turn.state, pool, prefix)',
+        search: ' || isOfflineBlock(turn.state, pool, prefix)',
         replace: '',
       },
     ],
@@ -112,7 +112,7 @@ export const offline: readonly Mutant[] = [
     'offlineWithdrawn',
     'an offline block is withdrawn when it stays empty',
     'cluster/supply/watermarks.ts',
-    'if (isMarkedOffline(state, pool.name, block.prefix) && !isStatic(state, block)) continue;',
+    'if (isOfflineBlock(state, pool.name, block.prefix) && !isStatic(state, block)) continue;',
     '',
   ),
   {
@@ -123,12 +123,12 @@ export const offline: readonly Mutant[] = [
     patches: [
       {
         file: 'cluster/blocks/shut.ts',
-        search: 'if (isOpen && isMarkedOffline(state, pool, prefix)) return [];',
+        search: 'if (isOpen && isOfflineBlock(state, pool, prefix)) return [];',
         replace: '',
       },
       {
         file: 'cluster/exchange/certain.ts',
-        search: 'if (isMarkedOffline(turn.state, pool.name, block))',
+        search: 'if (isOfflineBlock(turn.state, pool.name, block))',
         replace: 'if (false)',
       },
     ],
@@ -162,7 +162,7 @@ export const offline: readonly Mutant[] = [
     'offlineNotReopened',
     'an offline block that was closed stays out of use',
     recordFile,
-    'if (!state.isLeaving && kept.some((each) => isSame(each, block))) openAgain(turn, block);',
+    'if (!state.isLeaving && retained.some((each) => isSameBlock(each, block)))\n      reopenWithdrawn(turn, block);',
     'if (false);',
   ),
 ];

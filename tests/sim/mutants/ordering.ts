@@ -4,11 +4,11 @@ import { type Mutant, mutant, withSituation } from './types.ts';
 const writesFile = 'cluster/commit/commit.ts';
 const persistLine =
   '  turn.effects.push(persistEffect(write, proposeToSelf(turn, self, estate), update));';
-const proposeLine = '  proposeOwn(turn, applied, changes);';
+const proposeLine = '  proposeChanges(turn, applied, changes);';
 
 /** What follows from a write of this kind happens before the own store, or a quorum of guardians, has it. */
 function earlyEffectMutant(name: string, kind: string, says: string): Mutant {
-  const effectCode = `for (const each of applied) if (each.change?.kind === '${kind}') carryOut(turn, durable(), each, undefined);`;
+  const effectCode = `for (const each of applied) if (each.change?.kind === '${kind}') runConsequences(turn, createStoredProof(), each, undefined);`;
   const patches = [persistLine, proposeLine].map((search) => ({
     file: writesFile,
     search,
@@ -29,15 +29,15 @@ export const orderingMutants: readonly Mutant[] = [
     'failedCountsAsStored',
     'a failed write counts as stored',
     writesFile,
-    '  notStored(turn, flight);',
-    '  if (flight.isSelf) stored(turn, flight); else notStored(turn, flight);',
+    '  onRegisterStoreFailed(turn, diskWrite);',
+    '  if (diskWrite.isSelf) onRegisterStored(turn, diskWrite); else onRegisterStoreFailed(turn, diskWrite);',
   ),
   {
     ...mutant(
       'forgetAfterFailure',
       'a failed write is not retried',
       writesFile,
-      '  putBack(turn, again);',
+      '  requeueIntents(turn, retryIntents);',
       '',
     ),
     test: [
@@ -61,8 +61,8 @@ export const orderingMutants: readonly Mutant[] = [
       'releaseBeforeEmpty',
       'a block is withdrawn without a check that it is empty',
       'cluster/supply/watermarks.ts',
-      "      shut(turn, 'spare', pool.name, block.prefix);",
-      "      shut(turn, 'spare', pool.name, block.prefix);\n      noteWithdrawn(turn, pool.name, block.prefix);\n      intend(turn, { kind: 'change', change: { kind: 'release', pool: pool.name, block: block.prefix } });",
+      "      closeBlock(turn, 'spare', pool.name, block.prefix);",
+      "      closeBlock(turn, 'spare', pool.name, block.prefix);\n      noteWithdrawn(turn, pool.name, block.prefix);\n      queueIntent(turn, { kind: 'change', change: { kind: 'release', pool: pool.name, block: block.prefix } });",
     ),
   ),
   withSituation(

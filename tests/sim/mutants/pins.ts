@@ -61,7 +61,7 @@ export const pins: readonly Mutant[] = [
     'pinKeepsHeir',
     'a leaving heir waits for the hold-down of a pinned block',
     'cluster/leaving/pinned.ts',
-    'if (state.pinnedRests.size === 0) return;',
+    'if (state.pinnedHoldDowns.size === 0) return;',
     'return;',
   ),
   situationMutant(
@@ -77,15 +77,15 @@ export const pins: readonly Mutant[] = [
     'pinNeverEnds',
     'a later confirmation ends no pin',
     'cluster/recovery/confirming.ts',
-    'if (count > 0) intend(',
-    'if (false) intend(',
+    'if (count > 0) queueIntent(',
+    'if (false) queueIntent(',
   ),
   situationMutant(
     'pinnedWhileApart',
     'pinWithoutAll',
     'a node pins a block once one member has stored its statement',
     pinningFile,
-    'poll.isComplete ||= awaitedByPins(turn).length === 0;',
+    'poll.isComplete ||= membersBlockingPins(turn).length === 0;',
     'poll.isComplete = true;',
   ),
   situationMutant(
@@ -93,7 +93,7 @@ export const pins: readonly Mutant[] = [
     'pinBesideOlder',
     'a node pins blocks although an older agent would reuse them',
     pinningFile,
-    'if (latest === undefined && tooOld(turn).length > 0) return;',
+    'if (latest === undefined && membersWithoutPinSupport(turn).length > 0) return;',
     '',
   ),
   situationMutant(
@@ -109,7 +109,7 @@ export const pins: readonly Mutant[] = [
     'unpinnedOpened',
     'a node that has pins opens its other offline blocks too',
     'cluster/supply/offlineUse.ts',
-    'pinned === undefined || pinned.some((each) => isSame(each, block))',
+    'pinned === undefined || pinned.some((each) => isSameBlock(each, block))',
     'true',
   ),
   situationMutant(
@@ -125,7 +125,7 @@ export const pins: readonly Mutant[] = [
     'rivalIgnored',
     'a start opens its offline blocks although its peers report another start',
     'cluster/supply/offlineUse.ts',
-    ' || hasRival(turn)',
+    ' || hasRecentCloneReport(turn)',
     '',
   ),
   situationMutant(
@@ -133,15 +133,15 @@ export const pins: readonly Mutant[] = [
     'refusedNowEndsPins',
     'a refused `--now` ends the pins when the member is forgotten later',
     'cluster/recovery/confirming.ts',
-    'if (isDone) noted',
-    'if (true) noted',
+    'if (isDone) confirmation',
+    'if (true) confirmation',
   ),
   situationMutant(
     'fixedInStaticBlock',
     'staticNotOffline',
     'a static block never becomes an offline block',
     'cluster/supply/offlineMarks.ts',
-    ', ...chooseStatic(turn, marked)',
+    ', ...chooseStatic(turn, recorded)',
     '',
   ),
   situationMutant(

@@ -11,8 +11,8 @@ export const recoveryMutants: readonly Mutant[] = [
     'reclaimAtOnce',
     "an owner's reserve is reclaimed before the reclaim delay",
     'cluster/members/heard.ts',
-    'return silentMs(turn, member) >= turn.state.tuning.reclaimMs && hearsMost(turn, member);',
-    'return hearsMost(turn, member);',
+    'return silentMs(turn, member) >= turn.state.tuning.reclaimMs && reachesHalfOfPeers(turn, member);',
+    'return reachesHalfOfPeers(turn, member);',
   ),
   mutant(
     'reclaimCommitted',
@@ -25,7 +25,7 @@ export const recoveryMutants: readonly Mutant[] = [
     'reclaimTwice',
     'space that one heir took stays in the estate for a second heir',
     recoveryFile,
-    '    holdings: estate.holdings.filter((each) => !given.includes(each)),',
+    '    holdings: estate.holdings.filter((each) => !reclaimed.includes(each)),',
     '    holdings: estate.holdings,',
   ),
   withSituation(
@@ -42,8 +42,8 @@ export const recoveryMutants: readonly Mutant[] = [
     'heirDropsFirst',
     "an heir removes space from the dead member's register before accepting it",
     'cluster/recovery/ours.ts',
-    "  if (left !== undefined && (accepted.length === 0 || !isDone)) {\n    return { kind: 'wait', reason: left };\n  }\n  return { kind: 'write', changes: [{ kind: 'acknowledged', to: member, counter }] };",
-    "  const last = isDone && left === undefined ? counter : (entries.at(-1)?.counter ?? 0);\n  return { kind: 'write', changes: [{ kind: 'acknowledged', to: member, counter: last }] };",
+    "  if (waitReason !== undefined && (accepted.length === 0 || !isDone)) {\n    return { kind: 'wait', reason: waitReason };\n  }\n  return { kind: 'write', changes: [{ kind: 'acknowledged', to: member, counter }] };",
+    "  const last = isDone && waitReason === undefined ? counter : (entries.at(-1)?.counter ?? 0);\n  return { kind: 'write', changes: [{ kind: 'acknowledged', to: member, counter: last }] };",
   ),
   withSituation(
     'acceptedThenGone',
@@ -51,7 +51,7 @@ export const recoveryMutants: readonly Mutant[] = [
       'takeBackAccepted',
       'a donor takes back a grant that a forgotten member had accepted',
       settleGrantsFile,
-      '  if (counter <= accepted) return acknowledged(turn, estate, { to, accepted }, withVotes);\n',
+      '  if (counter <= accepted) return buildAckChange(turn, estate, { to, accepted }, attachVotes);\n',
       '',
     ),
   ),
@@ -59,8 +59,8 @@ export const recoveryMutants: readonly Mutant[] = [
     'heirOfAnybody',
     "votes of one member's guardians transfer another member's space",
     'ownership/lineage.ts',
-    'return record.writers.includes(giverOf(record).member);',
-    'return record.writers.includes(giverOf(record).member) || (needsCertificate(record.kind) && record.writers.length > 0);',
+    'return record.writers.includes(donorOf(record).member);',
+    'return record.writers.includes(donorOf(record).member) || (needsCertificate(record.kind) && record.writers.length > 0);',
   ),
   withSituation(
     'blocksRest',
@@ -68,8 +68,8 @@ export const recoveryMutants: readonly Mutant[] = [
       'noRest',
       'open blocks of a forgotten member skip the hold-down',
       recoveryFile,
-      "(use === 'committed' && rests) ? { ...entry, rest: true } : entry;",
-      "(use === 'committed' && rests) ? { ...entry } : entry;",
+      "(use === 'committed' && needsHoldDown)\n      ? { ...entry, rest: true }\n      : entry;",
+      "(use === 'committed' && needsHoldDown) ? { ...entry } : entry;",
     ),
   ),
   withSituation(
@@ -78,8 +78,8 @@ export const recoveryMutants: readonly Mutant[] = [
       'nowWaivesAll',
       'forget --now also lifts hold-downs that the forgotten member had inherited',
       recoveryFile,
-      "use === 'resting' || (use === 'committed' && rests)",
-      "use !== 'reserve' && rests",
+      "use === 'resting' || (use === 'committed' && needsHoldDown)",
+      "use !== 'reserve' && needsHoldDown",
     ),
   ),
   withSituation(
@@ -106,7 +106,7 @@ export const recoveryMutants: readonly Mutant[] = [
     'restEndsAtOnce',
     'a hold-down ends immediately',
     'cluster/blocks/rests.ts',
-    'Math.max(restMs, leastRestMs(state))',
+    'Math.max(holdDownMs, minHoldDownMs(state))',
     '0',
   ),
   withSituation(
@@ -125,15 +125,15 @@ export const recoveryMutants: readonly Mutant[] = [
     patches: [
       {
         file: 'cluster/register/start.ts',
-        search: '  openOwn(turn);\n  learnGivenBefore',
+        search: '  openOwnRegister(turn);\n  checkRollbackAtStart',
         replace:
-          '  openOwn(turn);\n  if (state.register.proposing !== undefined) { state.booted = true; openAll(turn, {} as never); }\n  learnGivenBefore',
+          '  openOwnRegister(turn);\n  if (state.register.proposing !== undefined) { state.booted = true; openAllBlocks(turn, {} as never); }\n  checkRollbackAtStart',
       },
       {
         file: 'cluster/register/start.ts',
-        search: "import { intend, isChangeOnItsWay } from '../writes/index.ts';",
+        search: "import { isChangePending, queueIntent } from '../writes/index.ts';",
         replace:
-          "import { intend, isChangeOnItsWay } from '../writes/index.ts';\nimport { openAll } from '../blocks/open.ts';",
+          "import { isChangePending, queueIntent } from '../writes/index.ts';\nimport { openAllBlocks } from '../blocks/open.ts';",
       },
     ],
   },
@@ -163,8 +163,8 @@ export const recoveryMutants: readonly Mutant[] = [
       'neverAbstains',
       'a guardian that knows that it was rolled back keeps voting',
       'register/acceptor.ts',
-      '      return work(rules, { ...muted, suspected: input.reason }, []);',
-      '      return work(rules, muted, []);',
+      '      return processQueue(rules, { ...withoutAnswers, suspected: input.reason }, []);',
+      '      return processQueue(rules, withoutAnswers, []);',
     ),
   ),
   withSituation(
@@ -173,8 +173,8 @@ export const recoveryMutants: readonly Mutant[] = [
       'takeBackAfterCensus',
       'guardians take back a grant to a force-forgotten member after a census has taken its space',
       'cluster/recovery/endGrants.ts',
-      'const isInSet = ensureInSet(turn, withVotes(entry.record));',
-      `const isInSet = ensureInSet(turn, withVotes(entry.record));
+      'const isInSet = ensureInReplica(turn, attachVotes(entry.record));',
+      `const isInSet = ensureInReplica(turn, attachVotes(entry.record));
       const { body } = entry.record;
       if (env.replica.view.lookup(body.pool, body.prefix)?.record !== recordId(body) && isInSet) {
         const record = signRecord(env.signer, successorOf(body, estate.member, 'take-back'));

@@ -18,14 +18,14 @@ export const registers: readonly Mutant[] = [
     'promiseBackwards',
     'a guardian promises a ballot below the one that it promised before',
     handlerFile,
-    "  if (order < 0) return refused(record, type, 'promised', ballot);",
+    "  if (order < 0) return refuseRequest(record, type, 'promised', ballot);",
     '',
   ),
   mutant(
     'acceptStale',
     'a guardian accepts under a ballot below the promised one',
     handlerFile,
-    "  if (compareBallots(ballot, record.promised) < 0) return refused(record, type, 'promised', ballot);",
+    "if (compareBallots(ballot, record.promised) < 0)\n    return refuseRequest(record, type, 'promised', ballot);",
     '',
   ),
   {
@@ -86,12 +86,12 @@ export const registers: readonly Mutant[] = [
     patches: [
       {
         file: promisesFile,
-        search: 'if (all.length < quorumOf(set)) return still(state);',
+        search: 'if (all.length < quorumOf(set)) return noEffects(state);',
         replace: '',
       },
       {
         file: 'register/choice.ts',
-        search: 'if (heard.length < quorumOf(set)) return [];',
+        search: 'if (trusted.length < quorumOf(set)) return [];',
         replace: '',
       },
     ],
@@ -100,8 +100,8 @@ export const registers: readonly Mutant[] = [
     'oneIsSure',
     'a value that one promising guardian accepted counts as decided',
     decideFromFile,
-    'const isSure = same >= quorumOf(state.set);',
-    'const isSure = same >= 1;',
+    'const hasQuorum = matchCount >= quorumOf(state.set);',
+    'const hasQuorum = matchCount >= 1;',
   ),
   mutant(
     'lowestAccepted',
@@ -124,8 +124,9 @@ export const registers: readonly Mutant[] = [
       },
       {
         file: 'register/refusals.ts',
-        search: 'import { acceptAsk, finish, prepare, still, wholeOf }',
-        replace: 'import { acceptAsk, askAll, finish, prepare, still, wholeOf }',
+        search: 'import { buildAcceptRequest, finishGoal, noEffects, prepare, wholeCellBody }',
+        replace:
+          'import { buildAcceptRequest, askAll, finishGoal, prepare, noEffects, wholeCellBody }',
       },
     ],
   },

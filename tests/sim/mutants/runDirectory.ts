@@ -30,7 +30,7 @@ export const runDirectory: readonly Mutant[] = [
     'unlistedStaysOpen',
     'a node does not compare usage reports with its register',
     'cluster/supply/watermarks.ts',
-    'closeUnlisted(turn, input.blocks);',
+    'closeUnlistedBlocks(turn, input.blocks);',
     '',
   ),
   killedBy(
@@ -38,7 +38,7 @@ export const runDirectory: readonly Mutant[] = [
     'checkSupersedesWithdrawal',
     'a check for a handover makes a node drop the answer to a withdrawal',
     'cluster/blocks/shared.ts',
-    'amendRequest(turn, effect)',
-    'requestBlock(turn, effect)',
+    'amendBlockEffect(turn, effect)',
+    'sendBlockEffect(turn, effect)',
   ),
 ];

@@ -63,6 +63,6 @@ export const sharedNames: readonly Mutant[] = [
     'the table becomes unverified because of a member that was lost long before a voter',
     viewFile,
     'return guardians.filter(isRemovedUnsealed)',
-    'return known.filter(isRemovedUnsealed)',
+    'return knownMembers.filter(isRemovedUnsealed)',
   ),
 ];

@@ -8,7 +8,7 @@ export const views: readonly Mutant[] = [
     'anyWriter',
     'a record is valid regardless of its signer',
     lineageFile,
-    'return record.writers.includes(giverOf(record).member);',
+    'return record.writers.includes(donorOf(record).member);',
     'return true;',
   ),
   mutant(
@@ -22,8 +22,8 @@ export const views: readonly Mutant[] = [
     'silentEquivocation',
     'two grants of the same addresses are not noticed',
     'ownership/placement.ts',
-    '  suspicious = false;',
-    '  get suspicious(): boolean { return false; }\n  set suspicious(_: boolean) {}',
+    '  mayConflict = false;',
+    '  get mayConflict(): boolean { return false; }\n  set mayConflict(_: boolean) {}',
   ),
   withSituation(
     'gaveWay',
@@ -41,8 +41,8 @@ export const views: readonly Mutant[] = [
       'signedTooSoon',
       'a member signs that it has given way while its containers live',
       'cluster/blocks/rulings.ts',
-      'if (held.length > 0) return giveUp(turn, held);',
-      'if (held.length > 0) giveUp(turn, held);',
+      'if (held.length > 0) return yieldPieces(turn, held);',
+      'if (held.length > 0) yieldPieces(turn, held);',
     ),
   ),
   mutant(
@@ -70,8 +70,8 @@ export const views: readonly Mutant[] = [
     'oldAnnouncementWins',
     'the announcement that arrived last wins, not the newest',
     'replica/roster.ts',
-    'known.sequence > body.sequence',
-    'known.sequence > body.sequence + 1_000_000',
+    'previous.sequence > body.sequence',
+    'previous.sequence > body.sequence + 1_000_000',
   ),
   mutant(
     'halfSync',

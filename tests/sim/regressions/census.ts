@@ -9,7 +9,7 @@ export const census: readonly Regression[] = [
     patches: [
       {
         file: 'cluster/commit/fold.ts',
-        search: "intent.kind === 'grant' && shut.has(intent.to)",
+        search: "intent.kind === 'grant' && barredMembers.has(intent.to)",
         replace: 'false',
       },
     ],
@@ -22,7 +22,7 @@ export const census: readonly Regression[] = [
     patches: [
       {
         file: 'cluster/census/heir.ts',
-        search: 'if (publishAdditions(turn, census))',
+        search: 'if (publishPoolAdditions(turn, census))',
         replace: 'if (false)',
       },
     ],
@@ -51,7 +51,7 @@ export const census: readonly Regression[] = [
     patches: [
       {
         file: 'cluster/census/witness.ts',
-        search: 'env.nowMs >= counting.fencesAtMs',
+        search: 'env.nowMs >= poll.fencesAtMs',
         replace: 'true',
       },
     ],
@@ -67,7 +67,7 @@ export const census: readonly Regression[] = [
     patches: [
       {
         file: 'cluster/census/heir.ts',
-        search: 'if (isWhole) census.nextAtMs = turn.env.nowMs;',
+        search: 'if (isComplete) census.nextAtMs = turn.env.nowMs;',
         replace: '',
       },
     ],
@@ -83,7 +83,7 @@ export const census: readonly Regression[] = [
     patches: [
       {
         file: 'cluster/reducer/routes.ts',
-        search: 'if (turn.env.nowMs - startedAtMs >= tuning.syncMs) syncNow(turn);',
+        search: 'if (turn.env.nowMs - startedAtMs >= tuning.syncMs) syncIfDue(turn);',
         replace: '',
       },
     ],
@@ -150,7 +150,7 @@ export const census: readonly Regression[] = [
     patches: [
       {
         file: 'cluster/guarding/acceptors.ts',
-        search: "return refuse(turn, from, ask, 'abstains');",
+        search: "return refuse(turn, from, request, 'abstains');",
         replace: 'return;',
       },
     ],
@@ -175,7 +175,7 @@ export const census: readonly Regression[] = [
       {
         file: 'cluster/recovery/endGrants.ts',
         search: 'if (!isRetired(turn.env.replica, entry.to)) return false;',
-        replace: 'if (!isForgottenThere(turn, estate.member, entry)) return false;',
+        replace: 'if (!isAcceptanceUnknowable(turn, estate.member, entry)) return false;',
       },
     ],
     test: ['cluster/recovery/endGrants.test.ts', 'completes a take-back'],
@@ -186,7 +186,7 @@ export const census: readonly Regression[] = [
     patches: [
       {
         file: 'cluster/census/witness.ts',
-        search: 'for (const owner of owners) publishAccepted(turn, owner);',
+        search: 'for (const owner of owners) publishAcceptedGrants(turn, owner);',
         replace: '',
       },
     ],
@@ -228,7 +228,7 @@ export const census: readonly Regression[] = [
     patches: [
       {
         file: 'cluster/replication/published.ts',
-        search: 'to === heir && !isWhole(record)',
+        search: 'to === heir && !isCompleteRecord(record)',
         replace: 'false',
       },
     ],
@@ -243,7 +243,7 @@ export const census: readonly Regression[] = [
     patches: [
       {
         file: 'cluster/commit/fold.ts',
-        search: 'unprovenReclaims(turn, estate, fenced).length > 0',
+        search: 'unprovenReclaims(turn, estate, barredMember).length > 0',
         replace: 'false',
       },
     ],
@@ -258,7 +258,7 @@ export const census: readonly Regression[] = [
     patches: [
       {
         file: 'cluster/census/mayTake.ts',
-        search: 'if (owesRetired(turn, member)) return true;',
+        search: 'if (hasGrantToRetired(turn, member)) return true;',
         replace: '',
       },
     ],
@@ -270,7 +270,7 @@ export const census: readonly Regression[] = [
     patches: [
       {
         file: 'cluster/recovery/watchKept.ts',
-        search: "isChangeOnItsWay(state, 'shut', ({ member }) => member === to)",
+        search: "isChangePending(state, 'shut', ({ member }) => member === to)",
         replace: 'false',
       },
     ],
@@ -317,7 +317,7 @@ export const census: readonly Regression[] = [
     patches: [
       {
         file: 'cluster/census/heir.ts',
-        search: '  finish(turn, census, census.inherits);',
+        search: '  finishCensus(turn, census, census.inherits);',
         replace: '',
       },
     ],

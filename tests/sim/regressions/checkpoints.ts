@@ -11,7 +11,7 @@ export const checkpoints: readonly Regression[] = [
     patches: [
       {
         file: 'cluster/checkpoints/take.ts',
-        search: 'carriedTo(turn.env.replica, successor)',
+        search: 'carryOverFor(turn.env.replica, successor)',
         replace: 'undefined',
       },
     ],
@@ -46,7 +46,7 @@ export const checkpoints: readonly Regression[] = [
     patches: [
       {
         file: 'cluster/checkpoints/vote.ts',
-        search: 'checkpointsOf(turn).voters.get(proposal.id) ?? ',
+        search: 'checkpointState(turn).voters.get(proposal.id) ?? ',
         replace: '',
       },
     ],
@@ -194,7 +194,7 @@ export const checkpoints: readonly Regression[] = [
     patches: [
       {
         file: 'cluster/checkpoints/vote.ts',
-        search: '!areFewPreviousVoters(turn, silent)',
+        search: '!areFewPreviousVoters(turn, nonSupporters)',
         replace: 'false',
       },
     ],

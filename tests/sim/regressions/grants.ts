@@ -9,8 +9,8 @@ export const grants: readonly Regression[] = [
     patches: [
       {
         file: 'cluster/commit/fold.ts',
-        search: 'grantable(turn, estate, batch)',
-        replace: 'grantable(turn, estate, [])',
+        search: 'grantableEstate(turn, estate, batch)',
+        replace: 'grantableEstate(turn, estate, [])',
       },
     ],
     test: [
@@ -86,8 +86,8 @@ export const grants: readonly Regression[] = [
     patches: [
       {
         file: 'cluster/exchange/taker.ts',
-        search: 'const stored = acceptedFrom(turn.state, from);',
-        replace: 'const stored = accepted;',
+        search: 'const storedCounter = storedAcceptCounter(turn.state, from);',
+        replace: 'const storedCounter = accepted;',
       },
     ],
     test: [
@@ -129,7 +129,11 @@ export const grants: readonly Regression[] = [
     says: 'returning space is refused until its first recipient acknowledges it',
     fix: 'c3de446f',
     patches: [
-      { file: 'cluster/exchange/taker.ts', search: 'dropPassedOn(turn, record);', replace: '' },
+      {
+        file: 'cluster/exchange/taker.ts',
+        search: 'ackReturnedGrants(turn, record);',
+        replace: '',
+      },
     ],
     test: [
       'cluster/exchange/taker.test.ts',
@@ -167,7 +171,7 @@ export const grants: readonly Regression[] = [
     says: 'a donor handles the request of a member that a census has fenced',
     fix: '385bf9de',
     patches: [
-      { file: 'cluster/exchange/donor.ts', search: ' || isGivenUp(state, to)', replace: '' },
+      { file: 'cluster/exchange/donor.ts', search: ' || isBarredByCensus(state, to)', replace: '' },
     ],
     test: [
       'cluster/exchange/donor.test.ts',
@@ -278,7 +282,7 @@ export const grants: readonly Regression[] = [
   {
     name: 'fullWhileOpening',
     says: 'a pool is called full while a free block is about to open',
-    patches: [{ file: 'cluster/exchange/stock.ts', search: ' + opening', replace: '' }],
+    patches: [{ file: 'cluster/exchange/stock.ts', search: ' + unopenedCount', replace: '' }],
     test: [
       'cluster/exchange/stock.test.ts',
       'a survey reply counts a committed block as soon available before it opens',
@@ -291,7 +295,7 @@ export const grants: readonly Regression[] = [
     patches: [
       {
         file: 'ownership/view.ts',
-        search: "if (conflicts && !follower.fallen) return 'disputed';",
+        search: "if (conflicts && !successor.isOverruled) return 'disputed';",
         replace: '',
       },
     ],
@@ -312,7 +316,9 @@ export const grants: readonly Regression[] = [
   {
     name: 'nameInUseAfterHandover',
     says: 'a name stays in use for as long as the target of its handover does not accept the grant',
-    patches: [{ file: 'cluster/names/due.ts', search: ' && !isHandedOver(turn, at)', replace: '' }],
+    patches: [
+      { file: 'cluster/names/due.ts', search: ' && !isHandedOver(turn, piece)', replace: '' },
+    ],
     situation: 'targetNeverAccepts',
   },
   {
@@ -331,7 +337,7 @@ export const grants: readonly Regression[] = [
     name: 'borrowedInQuarantine',
     says: 'a revoked node still gives a borrowed address to a migrating VM',
     patches: [
-      { file: 'cluster/blocks/quarantine.ts', search: 'closeBorrowed(turn);', replace: '' },
+      { file: 'cluster/blocks/quarantine.ts', search: 'closeHandoverBlocks(turn);', replace: '' },
     ],
     test: ['cluster/blocks/quarantine.test.ts', 'except after a wipe: revoked'],
   },
@@ -342,8 +348,8 @@ export const grants: readonly Regression[] = [
     patches: [
       {
         file: 'cluster/names/awaited.ts',
-        search: 'env.nowMs - firstMs >= lastResortMs',
-        replace: 'env.nowMs - sinceMs >= lastResortMs',
+        search: 'env.nowMs - firstMs >= lastResortDelayMs',
+        replace: 'env.nowMs - sinceMs >= lastResortDelayMs',
       },
     ],
     situation: 'waitAfterPause',
@@ -354,7 +360,7 @@ export const grants: readonly Regression[] = [
     patches: [
       {
         file: 'cluster/supply/wishes.ts',
-        search: '[...excluded, ...unusableIn(state, pool.name)]',
+        search: '[...excluded, ...unusablePrefixes(state, pool.name)]',
         replace: 'excluded',
       },
     ],
@@ -404,8 +410,8 @@ export const grants: readonly Regression[] = [
     patches: [
       {
         file: 'cluster/blocks/shut.ts',
-        search: 'const leastPairedMs = 1_500;',
-        replace: 'const leastPairedMs = 0;',
+        search: 'const minDualStackOpenMs = 1_500;',
+        replace: 'const minDualStackOpenMs = 0;',
       },
     ],
     test: ['cluster/supply/search.test.ts', 'keeps it for its own dual-stack container'],
@@ -416,7 +422,7 @@ export const grants: readonly Regression[] = [
     patches: [
       {
         file: 'cluster/exchange/taker.ts',
-        search: 'message.counter <= last && endsHandover(turn, from, message)',
+        search: 'message.counter <= lastCounter && endsHandover(turn, from, message)',
         replace: 'false',
       },
     ],

@@ -88,7 +88,7 @@ export const leaving: readonly Regression[] = [
     patches: [
       {
         file: 'cluster/recovery/cases.ts',
-        search: "(kind === 'lookUp' ? ownStore(turn, owner) : undefined)",
+        search: "(kind === 'lookUp' ? soleGuardianSet(turn, owner) : undefined)",
         replace: 'undefined',
       },
     ],
@@ -104,8 +104,8 @@ export const leaving: readonly Regression[] = [
     patches: [
       {
         file: 'cluster/leaving/leave.ts',
-        search: 'inReach.filter(([, peer]) => !peer.isLeaving)',
-        replace: 'inReach',
+        search: 'connected.filter(([, peer]) => !peer.isLeaving)',
+        replace: 'connected',
       },
     ],
     test: [
@@ -119,8 +119,8 @@ export const leaving: readonly Regression[] = [
     patches: [
       {
         file: 'cluster/supply/offlineMarks.ts',
-        search: '!state.isLeaving && kept',
-        replace: 'kept',
+        search: '!state.isLeaving && retained',
+        replace: 'retained',
       },
     ],
     situation: 'leavesWhileIsolated',
@@ -166,8 +166,8 @@ export const leaving: readonly Regression[] = [
     patches: [
       {
         file: 'cluster/register/guardians.ts',
-        search: '!mayOpen(state) ||',
-        replace: '!mayOpen(state) || state.quarantined ||',
+        search: '!mayOpenBlocks(state) ||',
+        replace: '!mayOpenBlocks(state) || state.quarantined ||',
       },
     ],
     situation: 'leavesBesideWiped',

@@ -23,7 +23,7 @@ export const recovery: readonly Regression[] = [
     patches: [
       {
         file: 'estate/change.ts',
-        search: 'isProven ? toPublish(next, [record]) : next',
+        search: 'isCertified ? withUnpublished(next, [record]) : next',
         replace: 'next',
       },
     ],
@@ -39,7 +39,7 @@ export const recovery: readonly Regression[] = [
     patches: [
       {
         file: 'cluster/guarding/acceptors.ts',
-        search: ' || proven > kept.record.set.epoch',
+        search: ' || provenEpoch > acceptor.record.set.epoch',
         replace: '',
       },
     ],
@@ -55,7 +55,7 @@ export const recovery: readonly Regression[] = [
     patches: [
       {
         file: 'cluster/recovery/watchKept.ts',
-        search: ' && isOnceMore(turn, missed)',
+        search: ' && isAtReclaimBoundary(turn, absentMs)',
         replace: '',
       },
     ],
@@ -71,8 +71,8 @@ export const recovery: readonly Regression[] = [
     patches: [
       {
         file: 'cluster/recovery/nextStep.ts',
-        search: 'noteAccepted(turn, read);',
-        replace: "if (recovery.kind === 'lookUp') noteAccepted(turn, read);",
+        search: 'recordAcceptedGrants(turn, read);',
+        replace: "if (recovery.kind === 'lookUp') recordAcceptedGrants(turn, read);",
       },
     ],
     test: [
@@ -87,8 +87,8 @@ export const recovery: readonly Regression[] = [
     patches: [
       {
         file: 'cluster/recovery/nextStep.ts',
-        search: 'isBack(turn, recovery.owner) ? undefined : others()',
-        replace: 'others()',
+        search: 'isOwnerBack(turn, recovery.owner) ? undefined : settleOthers()',
+        replace: 'settleOthers()',
       },
     ],
     test: [
@@ -103,7 +103,7 @@ export const recovery: readonly Regression[] = [
     patches: [
       {
         file: 'cluster/recovery/watchKept.ts',
-        search: 'record?.abstains === undefined || isDueAgain(turn, owner)',
+        search: 'record?.abstains === undefined || isRecheckDue(turn, owner)',
         replace: 'true',
       },
     ],
@@ -119,8 +119,8 @@ export const recovery: readonly Regression[] = [
     patches: [
       {
         file: 'cluster/recovery/ours.ts',
-        search: 'const isIts = isBack(turn, owner)',
-        replace: 'const isIts = turn.state.peers.get(owner)?.connected === true',
+        search: 'const ownerDelivers =\n    isOwnerBack(turn, owner)',
+        replace: 'const ownerDelivers = turn.state.peers.get(owner)?.connected === true',
       },
     ],
     test: [
@@ -148,7 +148,7 @@ export const recovery: readonly Regression[] = [
     name: 'fallenRepublished',
     says: 'a record that lost a dispute is published again with each new set of votes',
     fix: '6846ca68',
-    patches: [{ file: 'cluster/replication/published.ts', search: ' || hasFallen', replace: '' }],
+    patches: [{ file: 'cluster/replication/published.ts', search: ' || isOverruled', replace: '' }],
     test: [
       'cluster/recovery/takeIn.test.ts',
       'a record that lost a dispute is not published again with other votes',
@@ -177,8 +177,8 @@ export const recovery: readonly Regression[] = [
     patches: [
       {
         file: 'cluster/recovery/nextStep.ts',
-        search: "if (own?.kind === 'write') return own;",
-        replace: 'if (own !== undefined) return own;',
+        search: "if (collectStep?.kind === 'write') return collectStep;",
+        replace: 'if (collectStep !== undefined) return collectStep;',
       },
     ],
     test: [
@@ -235,7 +235,7 @@ export const recovery: readonly Regression[] = [
     patches: [
       {
         file: 'cluster/recovery/work.ts',
-        search: 'if (isInVain(recovery))',
+        search: 'if (isReconfigurationStalled(recovery))',
         replace: 'if (false)',
       },
     ],
@@ -249,7 +249,7 @@ export const recovery: readonly Regression[] = [
     says: 'a forwarded read is repeated without a pause although its answer is unchanged',
     fix: '33934f0c',
     patches: [
-      { file: 'cluster/recovery/errands.ts', search: ' && errand.seen !== digest', replace: '' },
+      { file: 'cluster/recovery/errands.ts', search: ' && request.seen !== digest', replace: '' },
     ],
     test: [
       'cluster/recovery/errands.test.ts',
@@ -307,7 +307,7 @@ export const recovery: readonly Regression[] = [
     patches: [
       {
         file: 'cluster/commit/commit.ts',
-        search: "if (isChangeOnItsWay(state, 'commit', ({ block }) => block === prefix)) return;",
+        search: "if (isChangePending(state, 'commit', ({ block }) => block === prefix)) return;",
         replace: '',
       },
     ],
@@ -367,7 +367,7 @@ export const recovery: readonly Regression[] = [
     patches: [
       {
         file: 'cluster/reducer/remedies.ts',
-        search: '!hasSynchronized(node) && mayBeOutdated(stateOf(state))',
+        search: '!hasSynchronized(node) && mayBeOutdated(internalState(state))',
         replace: 'false',
       },
     ],

@@ -6,7 +6,7 @@ export const registers: readonly Regression[] = [
     name: 'ownerStarves',
     says: 'an outbid owner retries with a ballot that guardians have passed during its pause',
     fix: '22abcf1b',
-    patches: [{ file: 'register/proposer.ts', search: 'withLead(next)', replace: 'next' }],
+    patches: [{ file: 'register/proposer.ts', search: 'withBallotBoost(next)', replace: 'next' }],
     test: ['register/outbid.test.ts', 'although a guardian prepares during each of its pauses'],
   },
   {
@@ -28,8 +28,8 @@ export const registers: readonly Regression[] = [
     patches: [
       {
         file: 'cluster/register/start.ts',
-        search: 'const isOwn = isKeptAlone(state) &&',
-        replace: 'const isOwn = state.register.self !== undefined &&',
+        search: 'const storesAlone = storesRegisterAlone(state) &&',
+        replace: 'const storesAlone = state.register.self !== undefined &&',
       },
     ],
     test: [
@@ -44,8 +44,8 @@ export const registers: readonly Regression[] = [
     patches: [
       {
         file: 'cluster/commit/commit.ts',
-        search: 'mayWriteOwn(state) && !awaitsConfirmation(state)',
-        replace: 'mayWriteOwn(state)',
+        search: 'mayWriteRegister(state) && !awaitsConfirmation(state)',
+        replace: 'mayWriteRegister(state)',
       },
       {
         file: 'cluster/commit/commit.ts',
@@ -81,7 +81,11 @@ export const registers: readonly Regression[] = [
     says: 'a guardian remembers a disconnected start, and reports it as a clone of the next one',
     fix: 'de60a2a2',
     patches: [
-      { file: 'cluster/reducer/connections.ts', search: 'onOwnerLost(turn, member);', replace: '' },
+      {
+        file: 'cluster/reducer/connections.ts',
+        search: 'onOwnerDisconnected(turn, member);',
+        replace: '',
+      },
     ],
     test: [
       'cluster/guarding/signs.test.ts',
@@ -167,7 +171,8 @@ export const registers: readonly Regression[] = [
     patches: [
       {
         file: 'register/refusals.ts',
-        search: 'if (isHelp(because) && hasAnswered(state, guardian)) return still(state);',
+        search:
+          'if (isMissingData(because) && hasAnswered(state, guardian)) return noEffects(state);',
         replace: '',
       },
     ],
@@ -206,7 +211,11 @@ export const registers: readonly Regression[] = [
     name: 'cloneOutlastsOriginal',
     says: 'a detected clone starts and allocates once the original is cut off',
     patches: [
-      { file: 'cluster/register/heartbeat.ts', search: 'noteRival(turn, bootNonce);', replace: '' },
+      {
+        file: 'cluster/register/heartbeat.ts',
+        search: 'recordOtherStart(turn, bootNonce);',
+        replace: '',
+      },
     ],
     situation: 'cloneOfThree',
   },

@@ -3,7 +3,7 @@ import { child, children, nameOf, nodes, packageSources, problem, type Rule } fr
 const clusterDir = 'packages/core/src/cluster/';
 
 /** These create a slice at its first use, and return it writable. */
-const accessors = new Set<string | undefined>(['checkpointsOf', 'handoversOf']);
+const accessors = new Set<string | undefined>(['checkpointState', 'handoverState']);
 
 /** Only its own module writes a slice of the state. No other makes it writable, and none exports it so. */
 export const ownSlices: Rule = {

@@ -62,7 +62,7 @@ const anyPool = fc
   )
   .map((settings) => poolOf(settings.flat().join(',')));
 
-test('automaticIn, candidates, usableCount and usableBlocks agree on which addresses are allocatable', () => {
+test('automaticSpans, candidates, usableCount and usableBlocks agree on which addresses are allocatable', () => {
   fc.assert(
     fc.property(anyPool, (pool) => {
       const book = bookPool(pool);

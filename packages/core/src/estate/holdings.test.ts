@@ -102,7 +102,7 @@ describe('counting reserve', () => {
   });
 });
 
-it('withPart gives the same holdings as a full normalisation, over a series of commits and releases', () => {
+it('splitHolding gives the same holdings as a full normalisation, over a series of commits and releases', () => {
   let holdings: readonly Holding[] = [held('10.0.0.0/27'), held('10.0.0.0/27', { pool: 'q' })];
   for (let step = 0; step < 200; step += 1) {
     const prefix = `10.0.0.${(step * 7 + (step >> 4)) % 32}/32`;

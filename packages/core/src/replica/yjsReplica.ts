@@ -190,7 +190,7 @@ export class YjsReplica extends CoreReplica {
     const problems = new Set<string>();
     const queue = new LoadQueue(this.core.log);
     let positions = 0;
-    const position = (structs: readonly StoredStruct[]): void => {
+    const appendStructs = (structs: readonly StoredStruct[]): void => {
       const decoded = collectValues(structs.map(decodeTrusted), problems);
       const newStructs = structsAt(structs, this.core.accept(decoded, false, false).places);
       for (const { client, clock, stored } of newStructs)

@@ -30,28 +30,28 @@ async function waitsFor(members: Record<string, object>): Promise<boolean> {
 
 const unguarded = { guardians: undefined };
 
-it('untilGuarded waits for a connected replica without guardians', async () => {
+it('waitForGuardians waits for a connected replica without guardians', async () => {
   expect(await waitsFor({ a: {}, b: unguarded, c: {} })).toBe(true);
 });
 
-it('untilGuarded waits while a removed replica is one of only three guardians', async () => {
+it('waitForGuardians waits while a removed replica is one of only three guardians', async () => {
   expect(await waitsFor({ a: {}, b: {}, c: { isGone: true }, d: {} })).toBe(true);
 });
 
-it('untilGuarded returns once all replicas have guardians', async () => {
+it('waitForGuardians returns once all replicas have guardians', async () => {
   expect(await waitsFor({ a: {}, b: {}, c: {} })).toBe(false);
 });
 
-it('untilGuarded does not wait for an unreachable replica', async () => {
+it('waitForGuardians does not wait for an unreachable replica', async () => {
   const lost = { ...unguarded, connected: false };
   expect(await waitsFor({ a: {}, b: {}, c: {}, d: lost })).toBe(false);
 });
 
-it('untilGuarded does not wait in a cluster of two', async () => {
+it('waitForGuardians does not wait in a cluster of two', async () => {
   expect(await waitsFor({ a: unguarded, b: unguarded })).toBe(false);
 });
 
-it('untilGuarded stops waiting after 15 s', async () => {
+it('waitForGuardians stops waiting after 15 s', async () => {
   const clock = vi.spyOn(performance, 'now').mockReturnValueOnce(0).mockReturnValue(15_000);
   onTestFinished(() => clock.mockRestore());
   const agent = agentWith({ a: {}, b: unguarded, c: {} });

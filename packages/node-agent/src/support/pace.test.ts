@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { TokenBucket } from './pace.ts';
 
-it('Pace delays only a long burst, and a long pause does not allow a longer one', () => {
+it('TokenBucket delays only a long burst, and a long pause does not allow a longer one', () => {
   const pace = new TokenBucket(100);
   for (let nowMs of [0, 3_600_000]) {
     const delays = Array.from({ length: 9 }, () => {

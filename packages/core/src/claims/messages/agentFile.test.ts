@@ -36,7 +36,7 @@ test('agent.json truncates a thousand long reasons, and says how many it omits',
   expect(read.pools['pool0']?.reason).toMatch(/^0: /);
 });
 
-test('readAgentTimes returns the times that were written with agent.json', () => {
+test('readHeartbeatLink returns the times that were written with agent.json', () => {
   const { times } = written({});
   expect(times).toMatchObject({ uptimeSeconds: 12.5, confirmedSeconds: 7, forgetRestMs: 60_000 });
 });

@@ -57,7 +57,7 @@ it('shutting an unknown block does nothing', () => {
   expect(turn.effects).toEqual([]);
 });
 
-it('shutAll closes every block, and the node stops allocating', () => {
+it('closeAllBlocks closes every block, and the node stops allocating', () => {
   const node = bootedNode({ member: 'b' });
   bringToPhase(node.turn(), 'open', prefix);
   bringToPhase(node.turn(), 'found', '10.0.9.64/26');

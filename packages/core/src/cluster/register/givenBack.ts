@@ -25,7 +25,7 @@ import { requeueIntents } from '../writes/index.ts';
 import { readOwnRegister } from './own.ts';
 
 /**
- * A register that a census returned to its owner restarts at the version `epoch * versionsOfEpoch`. No member knows the
+ * A register that a census returned to its owner restarts at the version `epoch * versionsPerEpoch`. No member knows the
  * last version that the lost guardians decided, but it is certainly lower.
  */
 const versionsPerEpoch = 2 ** 32;

@@ -11,7 +11,7 @@ const rows = [
   ['10.0.1.0/24', 0, 0, 256],
 ];
 
-it("readAbout decodes the blocks in a member's usage report, and skips a malformed prefix", () => {
+it("decodeSummary decodes the blocks in a member's usage report, and skips a malformed prefix", () => {
   const told = decodeSummary(
     encode(['1.2.3', 60_000, 1_700_000_000_000, [['default', 3, 59, rows]]]),
   );
@@ -44,7 +44,7 @@ it.each([
     'more blocks than a frame has room for',
     encode(['1', 1, 1, [['p', 0, 0, Array(1025).fill(rows[0])]]]),
   ],
-])('readAbout rejects a usage report with %s', (_name, bytes) => {
+])('decodeSummary rejects a usage report with %s', (_name, bytes) => {
   expect(decodeSummary(bytes)).toBeUndefined();
 });
 

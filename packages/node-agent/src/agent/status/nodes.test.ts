@@ -20,7 +20,7 @@ function parts(connected: boolean): Pick<Parts, 'transport' | 'shell' | 'env'> {
   } as unknown as Parts;
 }
 
-it('askNode drops the reported blocks that the member does not own', async () => {
+it('queryNode drops the reported blocks that the member does not own', async () => {
   const told = await queryNode(parts(true), 'birch');
   expect(told?.pools).toEqual([
     {
@@ -32,6 +32,6 @@ it('askNode drops the reported blocks that the member does not own', async () =>
   ]);
 });
 
-it('askNode returns nothing for a member that is not connected', async () => {
+it('queryNode returns nothing for a member that is not connected', async () => {
   expect(await queryNode(parts(false), 'birch')).toBeUndefined();
 });

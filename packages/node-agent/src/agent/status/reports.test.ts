@@ -207,14 +207,14 @@ it("a node's report to other members has its version, its clock and its pool usa
   });
 });
 
-it('withNames replaces member ids with names, where it knows them', () => {
+it('withMemberNames replaces member ids with names, where it knows them', () => {
   const parts = node();
   expect(withMemberNames(parts, 'Kb asked Kc, then Kb again, and Kd')).toBe(
     'birch asked cedar, then birch again, and Kd',
   );
 });
 
-it('withNames keeps the member id in a multiaddr', () => {
+it('withMemberNames keeps the member id in a multiaddr', () => {
   const address = '/ip4/192.0.2.1/tcp/4001/p2p/Kb';
   expect(withMemberNames(node(), `Kb is at ${address}`)).toBe(`birch is at ${address}`);
 });
@@ -236,7 +236,7 @@ it('advice about membership is in membershipWarnings, and not in warnings', () =
 });
 
 it.each(['n2;date', '$(date)', 'a`date`', '--now', 'a"b', '*'])(
-  'withNames keeps the id of a member whose name %s is unsafe in a shell command',
+  'withMemberNames keeps the id of a member whose name %s is unsafe in a shell command',
   (name) => {
     const parts = node();
     (parts.env.replica.members as Map<string, unknown>).set('Kb', { name });
