@@ -249,7 +249,7 @@ export class Libp2pTransport implements Transport {
     this.#redialer.setMembers(new Map(members), gone);
   }
 
-  setContacts(addresses: readonly string[]): void {
+  setContacts(addresses: readonly string[], missing: readonly MemberId[]): void {
     const contacts = new Map<string, MemberId | undefined>();
     for (const parsed of addresses.map(parseDialAddress)) {
       if (!parsed.ok || parsed.value.member === this.#options.key.member) continue;
@@ -257,7 +257,7 @@ export class Libp2pTransport implements Transport {
       // Dial without the id. libp2p merges all dials of one id, so this one would wait behind the member's old addresses.
       contacts.set(`${address}`.replace(`/p2p/${member}`, ''), member);
     }
-    this.#redialer.setContacts(contacts);
+    this.#redialer.setContacts(contacts, missing);
   }
 
   async dialContacts(): Promise<readonly Refusal<DialFault>[]> {

@@ -258,6 +258,17 @@ describe('the redialer', () => {
     redialer.stop();
   });
 
+  it('dials the contact of a missing member although all its own peers are connected', async () => {
+    const { connected, redialer } = world(() => 'member-z');
+    connected.add('member-y');
+    redialer.setMembers(new Map([['member-y', ['/at/member-y']]]));
+    redialer.setContacts(new Map([[place, 'member-z']]), ['member-z']);
+    redialer.start();
+    await vi.advanceTimersByTimeAsync(minute);
+    expect(connected.has('member-z')).toBe(true);
+    redialer.stop();
+  });
+
   it.each([
     ['refused', 0],
     ['wrong-key', 1],

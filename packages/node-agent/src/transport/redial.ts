@@ -135,6 +135,7 @@ export class Redialer {
   readonly #bootstrap = new Map<string, Target>();
   #members = new Map<MemberId, Target>();
   #contacts: readonly Target[] = [];
+  #missing: ReadonlySet<MemberId | undefined> = new Set();
   /** Members that this node dials only because it has a message for them. */
   readonly #called = new Called();
   #gone: ReadonlySet<MemberId> = new Set();
@@ -189,9 +190,13 @@ export class Redialer {
 
   /**
    * Replaces the contacts: addresses that may be newer than those that members have announced, each with the member that
-   * is expected there, if that is known.
+   * is expected there, if that is known. The contacts of the `missing` members are dialled even if this node has all its peers.
    */
-  setContacts(contacts: ReadonlyMap<string, MemberId | undefined>): void {
+  setContacts(
+    contacts: ReadonlyMap<string, MemberId | undefined>,
+    missing: readonly MemberId[] = [],
+  ): void {
+    this.#missing = new Set(missing);
     const before = new Map(this.#contacts.map((target) => [target.told[0], target]));
     this.#contacts = [...contacts].map(([address, member]) => {
       const known = before.get(address);
@@ -299,7 +304,7 @@ export class Redialer {
     );
     if (open.length === 0 || !this.#hasPeer()) return open;
     const hasAll = [...this.#members.values()].every((target) => this.#isConnected(target));
-    return hasAll ? [] : open.filter(({ isReal }) => !isReal);
+    return open.filter(({ isReal, member }) => !isReal && (!hasAll || this.#missing.has(member)));
   }
 
   /**

@@ -245,8 +245,11 @@ export interface Transport {
    * never dialled. Replaces both earlier lists.
    */
   setPeers(peers: readonly PeerAddresses[], gone?: ReadonlySet<MemberId>): void;
-  /** Replaces the contacts: multiaddrs that are dialled while a member is missing, beside those that members have announced. */
-  setContacts(addresses: readonly string[]): void;
+  /**
+   * Replaces the contacts: multiaddrs that are dialled while a member is missing, beside those that members have announced.
+   * A node of a large cluster misses only its own peers, so `missing` names further members.
+   */
+  setContacts(addresses: readonly string[], missing: readonly MemberId[]): void;
   /** Dials the contacts now, if a member is missing. Resolves to the failures, or to none if one of them answered. */
   dialContacts(): Promise<readonly Refusal<DialFault>[]>;
   /** Closes all connections to a peer. */

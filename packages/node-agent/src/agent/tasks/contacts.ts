@@ -34,7 +34,8 @@ export function keepContacts({ env, events, reports, state, transport }: Needs):
     const ofRoster = currentRoster()
       .filter(({ member }) => !hasEnded(env, member))
       .flatMap(({ member, address }) => (address ? withMember(address, member) : []));
-    transport.setContacts([...ofToken, ...ofRoster.slice(-mostDialled)]);
+    const missing = currentRoster().flatMap((each) => (hasMoved(env, each) ? each.member : []));
+    transport.setContacts([...ofToken, ...ofRoster.slice(-mostDialled)], missing);
   }
   return {
     start() {
@@ -54,6 +55,12 @@ export function keepContacts({ env, events, reports, state, transport }: Needs):
       return unknownInRoster().map(({ member }) => member);
     },
   };
+}
+
+/** True if the member has not announced the roster's address as that of its node. */
+function hasMoved({ replica }: Parts['env'], { member, address }: RosterMember): boolean {
+  const host = address?.split('/')[2] ?? '';
+  return !replica.members.get(member)?.nodeAddresses.includes(host);
 }
 
 function hasEnded({ replica }: Parts['env'], member: MemberId): boolean {
