@@ -20,7 +20,7 @@ import { dueSteps, type Remover, removeDestroyed } from './removal.ts';
 import { createReporting } from './reporting.ts';
 import { type Roster, updateRoster } from './roster.ts';
 import { openTimers, readRoster, writeRoster } from './rosterStore.ts';
-import { readPlan, readView, silentIn, type View } from './view.ts';
+import { drainOrderOf, readPlan, readView, silentIn, type View } from './view.ts';
 
 /** What following the Nodes needs. */
 interface FollowOptions extends Remover, Examiner {
@@ -125,15 +125,7 @@ async function orderDrains(run: Run): Promise<Result<unknown>> {
   run.view = read.ok ? read.value : undefined;
   if (run.view === undefined) return read;
   const { members } = run.view;
-  const draining: MemberId[] = [];
-  const cordoned: MemberId[] = [];
-  const deleted: MemberId[] = [];
-  for (const { member, name, isGone } of members) {
-    if (isGone) continue;
-    if (run.view.deleted.has(member) || run.leavingGuests.has(member)) deleted.push(member);
-    else if (run.view.nodes.get(name)?.isDraining) draining.push(member);
-    if (run.view.nodes.get(name)?.isCordoned) cordoned.push(member);
-  }
+  const { draining, cordoned, deleted } = drainOrderOf(run.view, run.leavingGuests);
   let report = await callAgent(run.runDir, 'POST /v1/drains', { draining, cordoned, deleted });
   // During an upgrade, this node's agent may be of release 0.5.0, which refuses the field `cordoned`.
   if (!report.ok && report.error.code === 'input')

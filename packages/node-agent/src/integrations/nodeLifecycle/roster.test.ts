@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
-import { adoptRoster, updateRoster } from './roster.ts';
+import { adoptRoster, deletedIn, updateRoster } from './roster.ts';
 import { member, silent, threeNodes, viewOf } from './testCluster.ts';
+import { drainOrderOf } from './view.ts';
 
 test.each([
   ['is off', [silent('b')], ['a', 'b'], []],
@@ -21,6 +22,19 @@ test.each([
 test('of two members with one name that were first seen together, the reachable one is matched to the Node', () => {
   expect([...viewOf([silent('b'), member('b2')], ['a', 'b']).deleted]).toEqual(['b']);
   expect([...viewOf([silent('b'), silent('b2')], ['a', 'b']).deleted]).toEqual([]);
+});
+
+test.each([
+  ['replaces the member of a Node that has its address', '192.0.2.9', ['b'], ['b2']],
+  ['at another address neither replaces the member of a Node nor drains', '192.0.2.2', [], ['b']],
+])('a new member of the same name %s', (_, address, deleted, draining) => {
+  const at = (host: string) => ({ dial: [`/ip4/${host}/tcp/4710`] });
+  const before = viewOf([silent('b', at('192.0.2.2')), member('b2', at('192.0.2.9'))], ['a', 'c']);
+  const b = { uid: 'b', machineId: '', address, isDraining: true, isOut: false, isLeaving: false };
+  const seen = { ...before, nodes: new Map([...before.nodes, ['b', b]]) };
+  const roster = updateRoster(threeNodes, seen);
+  const view = { ...seen, roster, deleted: deletedIn(roster, seen) };
+  expect(drainOrderOf(view, new Set())).toMatchObject({ deleted, draining });
 });
 
 test("another cluster's roster deletes no member", () => {

@@ -47,15 +47,31 @@ export function answeringIn({ member, peers }: Status): ReadonlySet<MemberId> {
   return new Set([member, ...others.map((peer) => peer.member)]);
 }
 
+/** The members that only share their name with the one at a Node's address, as do those of a restored copy of this Kubernetes cluster. */
+function namesakesIn({ members, nodes }: Observation): ReadonlySet<MemberId> {
+  const atNodes = members.filter((each) => !each.isGone && !lacksNodeAddress(each, nodes));
+  const taken = new Set(atNodes.map(({ name }) => name));
+  const others = members.filter((each) => taken.has(each.name) && lacksNodeAddress(each, nodes));
+  return new Set(others.map(({ member }) => member));
+}
+
+/** True if the Node of the member's name has an address that the member has not announced. */
+export function lacksNodeAddress({ name, dial = [] }: MemberReport, nodes: Nodes): boolean {
+  const host = nodes.get(name)?.address;
+  return host !== undefined && !dial.some((each) => each.split('/')[2] === host);
+}
+
 /** Returns the roster after an observation. That of another cluster is discarded. */
 export function updateRoster(stored: Roster | undefined, seen: Observation): Roster {
   const { status, members, nodes } = seen;
   const before = stored?.network === status.network ? stored.bindings : [];
   const bindings = new Map(before.map((binding) => [binding.member, binding]));
   const answering = answeringIn(status);
+  const namesakes = namesakesIn(seen);
   for (const { member, name, isGone } of members) {
     const [node, known] = [nodes.get(name), bindings.get(member)];
-    if (node === undefined || isGone || (known && !answering.has(member))) continue;
+    if (node === undefined || isGone) continue;
+    if (known ? !answering.has(member) : namesakes.has(member)) continue;
     const generation = known?.generation ?? nextGeneration(before, name);
     const { uid, machineId, address } = node;
     bindings.set(member, { member, name, uid, machineId, address, generation });

@@ -8,7 +8,7 @@ import type { MemberId } from '@hedgerow/core/crypto';
 import { callAgent } from '../../api/index.ts';
 import type { MemberReport } from '../../contract/members.ts';
 import type { RosterMember } from '../../contract/tokens.ts';
-import { type Observation, type Roster, unlistedIn } from './roster.ts';
+import { lacksNodeAddress, type Observation, type Roster, unlistedIn } from './roster.ts';
 
 /** More members would not fit into one request. */
 const mostSent = 256;
@@ -39,10 +39,7 @@ export async function findUnknown(
 
 /** The members that are not connected, and whose Node has an address that they have not announced. */
 function movedIn({ members, nodes }: Observation): readonly MemberReport[] {
-  return members.filter(({ name, connected, isGone, dial = [] }) => {
-    const host = nodes.get(name)?.address;
-    return !connected && !isGone && host && !dial.some((each) => each.split('/')[2] === host);
-  });
+  return members.filter((each) => !each.connected && !each.isGone && lacksNodeAddress(each, nodes));
 }
 
 /** The agent dials only a few members at a time, so those that never answer must not always be among them. */

@@ -35,6 +35,25 @@ export async function readView(
   return ok({ ...seen, roster, deleted: deletedIn(roster, seen) });
 }
 
+/** The lists of the drain order. A Node's marks apply only to the members that the roster has for it. */
+export function drainOrderOf(
+  view: View,
+  leavingGuests: ReadonlySet<MemberId>,
+): Record<'draining' | 'cordoned' | 'deleted', readonly MemberId[]> {
+  const recorded = new Set(view.roster.bindings.map(({ member }) => member));
+  const draining: MemberId[] = [];
+  const cordoned: MemberId[] = [];
+  const deleted: MemberId[] = [];
+  for (const { member, name, isGone } of view.members) {
+    if (isGone) continue;
+    const node = recorded.has(member) ? view.nodes.get(name) : undefined;
+    if (view.deleted.has(member) || leavingGuests.has(member)) deleted.push(member);
+    else if (node?.isDraining) draining.push(member);
+    if (node?.isCordoned) cordoned.push(member);
+  }
+  return { draining, cordoned, deleted };
+}
+
 /** The members, also departed ones, that have had time to reconnect and have not. */
 export function silentIn({ status, members }: Observation): ReadonlySet<MemberId> {
   const answering = answeringIn(status);
