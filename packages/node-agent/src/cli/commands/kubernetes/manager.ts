@@ -99,7 +99,7 @@ async function round(manager: Manager): Promise<Result<unknown>> {
   if (isRestored.value) {
     const isReplaced = await recoverJoining(manager);
     if (!isReplaced.ok) return isReplaced;
-    if (!isReplaced.value) return restoredProblem(manager);
+    if (!isReplaced.value) return restoredProblem();
   }
   const status = await callAgent(context.config.run, 'GET /v1/status');
   if (!status.ok) {

@@ -47,10 +47,10 @@ export async function checkRestored(
 }
 
 /** The problem that the manager shows meanwhile. Code: `restored`. */
-export function restoredProblem({ client, joinSecret }: Manager): Result<never> {
+export function restoredProblem(): Result<never> {
   return refuse(
     'restored',
-    `The Secrets come from another Kubernetes cluster whose agents may still run, so no node here joins them. To rehearse, restore into a network that cannot reach them. To share their pools, run \`kubectl --namespace ${client.namespace} delete secret ${rosterSecretOf(joinSecret)}\``,
+    'The Secrets come from another Kubernetes cluster whose agents may still run, so no node here joins them. To rehearse, restore into a network that cannot reach them. To replace that cluster, power its machines off. To run both, install Hedgerow here with new Secrets and other pools',
   );
 }
 
