@@ -14,7 +14,7 @@ resources:
   - agent.yaml
   - controller-access.yaml
   - retired.yaml
-# Uncomment this if deleting a Node always destroys its machine. If that is wrong, two pods can get one address.
+# Uncomment this if a Node is deleted only once its machine is destroyed. If that is wrong, two pods can get one address.
 # components: [deleted-means-destroyed]
 # The ConfigMaps' names change with their contents, so an edit restarts the agents, one node at a time.
 configMapGenerator:
