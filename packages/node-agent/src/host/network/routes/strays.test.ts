@@ -39,3 +39,7 @@ test('the advised flush commands cover no pool in use, and do not merge distant 
     'route flush root 10.99.64.0/24 proto 104',
   ]);
 });
+
+test("a route to a draining member's stand-in address gets no warning", async () => {
+  expect(await commands(['251.83.68.0/32', 'fdf1:1:2::3/128'])).toEqual([]);
+});

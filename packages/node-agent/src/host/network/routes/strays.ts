@@ -10,6 +10,7 @@ import {
   overlaps,
   type Prefix,
   prefixOf,
+  sizeOf,
   supernet,
 } from '@hedgerow/core/address';
 import { type Condition, warning } from '@hedgerow/core/internal/diagnostics';
@@ -25,6 +26,9 @@ const maxTold = 3;
  */
 const widest = { 4: 16, 6: 48 } as const;
 
+/** The stand-in addresses of every cluster's draining members lie here, outside the pools. See `tunnel/standIn.ts`. */
+const standInSpace = ['240.0.0.0/4', 'fdf1::/16'].map(prefixOf);
+
 /** Warns of each group of routes whose cluster has no running agent on this host, with the command that removes it. */
 export async function strayWarnings(
   pools: readonly Pick<Pool, 'prefix'>[],
@@ -34,7 +38,7 @@ export async function strayWarnings(
   const kept = [...pools.map(({ prefix }) => prefixOf(prefix)), ...present];
   const strays = (await table.list())
     .map(({ prefix }) => prefixOf(prefix))
-    .filter((prefix) => !kept.some((pool) => overlaps(pool, prefix)));
+    .filter((prefix) => !isStandIn(prefix) && !kept.some((pool) => overlaps(pool, prefix)));
   const groups = ([4, 6] as const).flatMap((family) =>
     grouped(
       strays.filter((prefix) => prefix.family === family),
@@ -42,6 +46,10 @@ export async function strayWarnings(
     ),
   );
   return groups.slice(0, maxTold).map(strayWarning);
+}
+
+function isStandIn(prefix: Prefix): boolean {
+  return sizeOf(prefix) === 1n && standInSpace.some((range) => covers(range, prefix));
 }
 
 function strayWarning(group: Prefix): Condition {
