@@ -149,7 +149,7 @@ describe.skipIf(requires(labNeeds))('a node group with default settings', { time
       `kubectl -n small get events --field-selector involvedObject.uid=${uid} | grep FailedCreatePodSandBox`,
     );
     expect(await lab().sh('kubectl -n small get pod db-0')).toContain('ContainerCreating');
-    await lab().destroy(name);
+    await group.destroy(name);
     await lab().eventually(/`(kubectl .*?)`/.exec(event)?.[1] ?? 'false');
     await group.expectServing();
     await lab().sh(`${kubectlHedgerow} rollout status deployment/hedgerow-manager

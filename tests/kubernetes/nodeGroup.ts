@@ -74,12 +74,17 @@ export class NodeGroup {
     await this.#lab.sh(`node=${name}\n${marks[tool]}\n${evict}`);
   }
 
+  /** Destroys machines and leaves their Nodes as they are. */
+  async destroy(...names: readonly NodeName[]): Promise<void> {
+    await Promise.all(names.map(this.#lab.destroy));
+    for (const name of names) this.#names.delete(name);
+  }
+
   /** Destroys machines and deletes their Nodes. It also deletes their pods, which Kubernetes does a minute later. */
   async lose(...names: readonly NodeName[]): Promise<void> {
-    await Promise.all(names.map(this.#lab.destroy));
+    await this.destroy(...names);
     await this.#lab.sh(`kubectl delete nodes ${names.join(' ')}`);
     for (const name of names) {
-      this.#names.delete(name);
       const pods = `pods -A --field-selector spec.nodeName=${name}`;
       await this.#lab.sh(`kubectl delete ${pods} --force --wait=false --ignore-not-found`);
     }
