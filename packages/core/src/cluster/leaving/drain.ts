@@ -43,6 +43,7 @@ export function applyDrains(turn: Turn): void {
   const wasDraining = isDraining(state);
   Object.assign(drains, { listed, deleted, cordoned, staying });
   lookNow(turn, drains);
+  if (isDraining(state) && !wasDraining) drains.beganAtMs = env.nowMs;
   if (isDraining(state) !== wasDraining)
     turn.effects.push({ type: 'event', event: { type: 'draining', isDraining: !wasDraining } });
 }

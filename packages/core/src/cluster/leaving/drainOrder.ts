@@ -98,6 +98,7 @@ function adopt(turn: Turn, order: DrainOrder, leftMs: number): void {
     lookAtMs: Number.POSITIVE_INFINITY,
     pauseMs: 0,
     handOverAtMs: 0,
+    beganAtMs: 0,
   };
   own.drains.order = order;
   own.drains.lapsesAtMs = lapsesAtMs;

@@ -52,7 +52,9 @@ function withdrawEmpty(turn: Turn): void {
     if (phase !== 'open' || emptySinceMs === undefined || hasDurable(state, block)) continue;
     if (isMarkedOffline(state, pool, prefix) || isAwaitedHere(state, pool, prefix)) continue;
     const wasUsed = emptySinceMs > openedAtMs;
-    const dueMs = wasUsed ? emptySinceMs : openedAtMs + (block.isAwaited ? graceMs : leastOpenMs);
+    // A container that waited before the drain is evicted, and the machine may go before the grace period ends.
+    const mayRetry = block.isAwaited && openedAtMs >= (state.drains?.beganAtMs ?? 0);
+    const dueMs = wasUsed ? emptySinceMs : openedAtMs + (mayRetry ? graceMs : leastOpenMs);
     if (env.nowMs < dueMs) retryAt(turn, dueMs);
     else shut(turn, 'moved', pool, prefix);
   }

@@ -23,6 +23,8 @@ export interface Drains {
   pauseMs: number;
   /** When this node next tries to hand over space that had to wait. */
   handOverAtMs: number;
+  /** When this node's own latest drain began. */
+  beganAtMs: number;
 }
 
 /** A block that has left a draining node's run directory before the end of its cooldown. */

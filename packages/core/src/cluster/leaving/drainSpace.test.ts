@@ -1,0 +1,35 @@
+import { describe, expect, it } from 'vitest';
+import { graceMs } from '../exchange/index.ts';
+import { announced, founder, pool } from '../reducer/testEntries.ts';
+import { running, type TestNode } from '../reducer/testNode.ts';
+
+describe('an unused block that was opened for a waiting container', () => {
+  const [full, awaited] = ['10.0.0.0/26', '10.0.0.64/26'];
+  const drain = { type: 'orderDrains', draining: [founder], deleted: [] } as const;
+  const request = { type: 'wanted', pool: pool.name } as const;
+
+  function fullNode(): TestNode {
+    const node = running({ tuning: { lowFree: 0 } });
+    node.learns(...announced(founder, 'b'));
+    node.does({ type: 'usage', blocks: [{ pool: pool.name, prefix: full, used: 1 }] });
+    node.waits(2_000);
+    return node;
+  }
+
+  it('is withdrawn when a drain begins, which evicts that container', () => {
+    const node = fullNode();
+    node.does(request);
+    node.waits(2_000);
+    expect(node.blocks).toEqual([`${full} open`, `${awaited} open`]);
+    expect(node.does(drain)).toContain(`withdrawBlock ${awaited}`);
+  });
+
+  it("stays open for the runtime's next attempt if it was opened during the drain", () => {
+    const node = fullNode();
+    node.does(drain);
+    node.does(request);
+    node.waits(graceMs - 1);
+    expect(node.blocks).toContain(`${awaited} open`);
+    expect(node.waits(1)).toContain(`withdrawBlock ${awaited}`);
+  });
+});
