@@ -40,6 +40,20 @@ describe('a forget', () => {
     expect(nextFor(heir().turn(), 'forget', told())).toBe('write seal');
   });
 
+  it('waits for another heir only until that has published the transfer', () => {
+    const [node, entry] = [heir(), onItsWay('h')];
+    const next = () => nextFor(node.turn(), 'forget', told({ sealed: true, outbox: [entry] }));
+    expect(next()).toContain('h has not yet taken over its space');
+    node.learns(entry.record);
+    expect(next()).toBe('done');
+  });
+
+  it('pauses for seconds while it waits for another heir, whose writes its reads would outbid', () => {
+    const turn = heir().turn();
+    nextFor(turn, 'forget', told({ sealed: true, outbox: [onItsWay('h')] }));
+    expect(turn.state.recoveries.get(owner)?.pauseMs).toBeGreaterThan(2_000);
+  });
+
   it('is refused while the owner is connected to this node', () => {
     const node = heir();
     node.meets(owner);

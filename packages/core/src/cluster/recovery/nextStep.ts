@@ -24,6 +24,7 @@ import { hasRoomFor, ownStamp } from '../exchange/index.ts';
 import { inheritHoldDown } from '../guarding/index.ts';
 import { isDurableInheritable, isOwnSealed, isSilent } from '../members/index.ts';
 import { canTake, replacement, substitution } from '../register/index.ts';
+import { isPublished } from '../replication/index.ts';
 import { estateOf, type RecoveryCase, type Turn } from '../state/index.ts';
 import { maySealVacated, mayTakeFromDeleted } from './away.ts';
 import { longestPauseMs, type NextStep } from './cases.ts';
@@ -81,10 +82,17 @@ export function nextStep(
  * Keeps a repeated forget waiting until the heir has accepted the space. The space is unusable until then, so the
  * forget must not report success.
  */
-function untilTaken(turn: Turn, { kind }: RecoveryCase, { outbox }: Estate): NextStep | undefined {
+function untilTaken(turn: Turn, recovery: RecoveryCase, { outbox }: Estate): NextStep | undefined {
   const { registers } = turn.env.replica;
-  const heir = outbox.find(({ to }) => to !== turn.state.member && !registers.isGone(to))?.to;
-  if (kind !== 'forget' || heir === undefined) return undefined;
+  if (recovery.kind !== 'forget') return undefined;
+  // A published record was accepted, even if it is still in the outbox.
+  const heir = outbox.find(
+    ({ to, record }) =>
+      to !== turn.state.member && !registers.isGone(to) && !isPublished(turn, record),
+  )?.to;
+  if (heir === undefined) return undefined;
+  // Each read outbids the heir, whose retries back off as fast as these reads. So leave it time for several.
+  recovery.pauseMs = Math.max(recovery.pauseMs, turn.state.tuning.registerMaxMs / 4);
   return { kind: 'wait', reason: `${heir} has not yet taken over its space` };
 }
 
