@@ -206,7 +206,7 @@ export class YjsReplica extends CoreReplica {
       return structs.map((struct) => ({ ...struct, stored }));
     };
     for (const part of inBatches(updates, ({ length }) => length, loadBatchLimits)) {
-      queue.add(part.flatMap(structsOf), position);
+      queue.add(part.flatMap(structsOf), appendStructs);
       for (const update of part) source?.release(update);
     }
     if (queue.waitingCount > 0)

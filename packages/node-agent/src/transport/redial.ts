@@ -141,6 +141,7 @@ export class Redialer {
   readonly #bootstrap = new Map<string, Target>();
   #members = new Map<MemberId, Target>();
   #contacts: readonly Target[] = [];
+  #missing: ReadonlySet<MemberId | undefined> = new Set();
   /** Members that this node dials only because it has a message for them. */
   readonly #onDemand = new OnDemandTargets();
   #departed: ReadonlySet<MemberId> = new Set();
@@ -195,9 +196,13 @@ export class Redialer {
 
   /**
    * Replaces the contacts: addresses that may be newer than those that members have announced, each with the member that
-   * is expected there, if that is known.
+   * is expected there, if that is known. The contacts of the `missing` members are dialled even if this node has all its peers.
    */
-  setContacts(contacts: ReadonlyMap<string, MemberId | undefined>): void {
+  setContacts(
+    contacts: ReadonlyMap<string, MemberId | undefined>,
+    missing: readonly MemberId[] = [],
+  ): void {
+    this.#missing = new Set(missing);
     const before = new Map(this.#contacts.map((target) => [target.announced[0], target]));
     this.#contacts = [...contacts].map(([address, member]) => {
       const known = before.get(address);
@@ -308,7 +313,10 @@ export class Redialer {
     );
     if (unconnected.length === 0 || !this.#hasPeer()) return unconnected;
     const allConnected = [...this.#members.values()].every((target) => this.#isConnected(target));
-    return allConnected ? [] : unconnected.filter(({ isKnownToExist }) => !isKnownToExist);
+    return unconnected.filter(
+      ({ isKnownToExist, member }) =>
+        !isKnownToExist && (!allConnected || this.#missing.has(member)),
+    );
   }
 
   /**

@@ -103,6 +103,7 @@ function adoptOrder(turn: Turn, order: DrainOrder, leftMs: number): void {
     checkAtMs: Number.POSITIVE_INFINITY,
     pauseMs: 0,
     handOverAtMs: 0,
+    beganAtMs: 0,
   };
   slice.drains.order = order;
   slice.drains.lapsesAtMs = lapsesAtMs;

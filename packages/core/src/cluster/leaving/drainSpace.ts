@@ -52,9 +52,9 @@ function withdrawEmpty(turn: Turn): void {
     if (phase !== 'open' || emptySinceMs === undefined || hasDurableAddress(state, block)) continue;
     if (isOfflineBlock(state, pool, prefix) || isStickyAwaited(state, pool, prefix)) continue;
     const wasUsed = emptySinceMs > openedAtMs;
-    const dueMs = wasUsed
-      ? emptySinceMs
-      : openedAtMs + (block.isAwaited ? emptyBlockGraceMs : minOpenMs);
+    // A container that waited before the drain is evicted, and the machine may go before the grace period ends.
+    const mayRetry = block.isAwaited && openedAtMs >= (state.drains?.beganAtMs ?? 0);
+    const dueMs = wasUsed ? emptySinceMs : openedAtMs + (mayRetry ? emptyBlockGraceMs : minOpenMs);
     if (env.nowMs < dueMs) retryAt(turn, dueMs);
     else closeBlock(turn, 'moved', pool, prefix);
   }

@@ -44,7 +44,8 @@ export function maintainContacts({
     const rosterAddresses = currentRoster()
       .filter(({ member }) => !hasEnded(env, member))
       .flatMap(({ member, address }) => (address ? withMemberId(address, member) : []));
-    transport.setContacts([...tokenAddresses, ...rosterAddresses.slice(-maxRosterDials)]);
+    const missing = currentRoster().flatMap((each) => (hasMoved(env, each) ? each.member : []));
+    transport.setContacts([...tokenAddresses, ...rosterAddresses.slice(-maxRosterDials)], missing);
   }
   return {
     start() {
@@ -64,6 +65,12 @@ export function maintainContacts({
       return unknownInRoster().map(({ member }) => member);
     },
   };
+}
+
+/** True if the member has not announced the roster's address as that of its node. */
+function hasMoved({ replica }: Parts['env'], { member, address }: RosterMember): boolean {
+  const host = address?.split('/')[2] ?? '';
+  return !replica.members.get(member)?.nodeAddresses.includes(host);
 }
 
 function hasEnded({ replica }: Parts['env'], member: MemberId): boolean {

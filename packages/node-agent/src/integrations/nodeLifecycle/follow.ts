@@ -24,7 +24,7 @@ import { dueSteps, type RemovalContext, removeDestroyed } from './removal.ts';
 import { createReporting } from './reporting.ts';
 import { type Roster, updateRoster } from './roster.ts';
 import { openTimers, readRoster, writeRoster } from './rosterStore.ts';
-import { readPlan, readView, silentMembers, type View } from './view.ts';
+import { drainOrderOf, readPlan, readView, silentMembers, type View } from './view.ts';
 
 /** What following the Nodes needs. */
 interface FollowOptions extends RemovalContext, HealthContext {
@@ -134,15 +134,7 @@ async function orderDrains(state: LoopState): Promise<Result<unknown>> {
   state.view = read.ok ? read.value : undefined;
   if (state.view === undefined) return read;
   const { members } = state.view;
-  const draining: MemberId[] = [];
-  const cordoned: MemberId[] = [];
-  const deleted: MemberId[] = [];
-  for (const { member, name, isGone } of members) {
-    if (isGone) continue;
-    if (state.view.deleted.has(member) || state.leavingOutsiders.has(member)) deleted.push(member);
-    else if (state.view.nodes.get(name)?.isDraining) draining.push(member);
-    if (state.view.nodes.get(name)?.isCordoned) cordoned.push(member);
-  }
+  const { draining, cordoned, deleted } = drainOrderOf(state.view, state.leavingOutsiders);
   let report = await callAgent(state.runDir, 'POST /v1/drains', { draining, cordoned, deleted });
   // During an upgrade, this node's agent may be of release 0.5.0, which refuses the field `cordoned`.
   if (!report.ok && report.error.code === 'input')

@@ -41,6 +41,25 @@ export async function readView(
   return ok({ ...observation, roster, deleted: deletedMembers(roster, observation) });
 }
 
+/** The lists of the drain order. A Node's marks apply only to the members that the roster has for it. */
+export function drainOrderOf(
+  view: View,
+  leavingOutsiders: ReadonlySet<MemberId>,
+): Record<'draining' | 'cordoned' | 'deleted', readonly MemberId[]> {
+  const recorded = new Set(view.roster.bindings.map(({ member }) => member));
+  const draining: MemberId[] = [];
+  const cordoned: MemberId[] = [];
+  const deleted: MemberId[] = [];
+  for (const { member, name, isGone } of view.members) {
+    if (isGone) continue;
+    const node = recorded.has(member) ? view.nodes.get(name) : undefined;
+    if (view.deleted.has(member) || leavingOutsiders.has(member)) deleted.push(member);
+    else if (node?.isDraining) draining.push(member);
+    if (node?.isCordoned) cordoned.push(member);
+  }
+  return { draining, cordoned, deleted };
+}
+
 /** The members, also departed ones, that have had time to reconnect and have not. */
 export function silentMembers({ status, members }: Observation): ReadonlySet<MemberId> {
   const reachable = reachableMembers(status);
