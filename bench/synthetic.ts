@@ -3,8 +3,12 @@ import { randomBytes } from 'node:crypto';
 import { formatPrefix, prefixOf } from '../packages/core/src/address/index.ts';
 import type { Message } from '../packages/core/src/cluster/index.ts';
 import type { Signer } from '../packages/core/src/crypto/index.ts';
+import {
+  signMember,
+  signRecord,
+  signRegister,
+} from '../packages/core/src/entries/idsAndSignatures.ts';
 import { type SignedEntry, signAdmission } from '../packages/core/src/entries/index.ts';
-import { signMember, signRecord, signRegister } from '../packages/core/src/entries/names.ts';
 import { type Estate, type Guardian, grantBody } from '../packages/core/src/estate/index.ts';
 import { must } from '../packages/core/src/index.ts';
 import { certificateOf } from '../packages/core/src/register/fixtures.ts';

@@ -10,7 +10,7 @@ import { statusText } from '../../packages/node-agent/src/cli/text/statusText.ts
 import { CheckpointCluster, generationOf } from '../support/checkpointCluster.ts';
 import { createCleanup } from '../support/cleanup.ts';
 import { addressOf } from '../support/cni.ts';
-import { bundleCrashProgram, startCrashProcess } from '../support/crash/doom.ts';
+import { bundleCrashProgram, startCrashProcess } from '../support/crash/crashProcess.ts';
 import { releaseBuild } from '../support/releases.ts';
 import { requires } from '../support/requires.ts';
 import { createNode, thisBuild } from '../support/testNode.ts';

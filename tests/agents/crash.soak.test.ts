@@ -6,7 +6,11 @@ import { readdirSync } from 'node:fs';
 import type { Agent } from '@hedgerow/node-agent';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { type Cleanup, createCleanup } from '../support/cleanup.ts';
-import { bundleCrashProgram, createPair, startCrashProcess } from '../support/crash/doom.ts';
+import {
+  bundleCrashProgram,
+  createPair,
+  startCrashProcess,
+} from '../support/crash/crashProcess.ts';
 import {
   countOwners,
   type GrantPhase,

@@ -6,7 +6,7 @@ import { encodeEntry, signProperties } from '@hedgerow/core/entries';
 import { type Agent, type AgentOptions, loadAuthority, must } from '@hedgerow/node-agent';
 import { openAllocator } from '@hedgerow/node-agent/allocator';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { withFlagNames } from '../../packages/node-agent/src/cli/inFlags.ts';
+import { withFlagNames } from '../../packages/node-agent/src/cli/flagNames.ts';
 import { createCleanup } from '../support/cleanup.ts';
 import { callCni } from '../support/cni.ts';
 import {

@@ -7,7 +7,7 @@ import { signGiveUp } from '@hedgerow/core/entries';
 import type { Agent, AgentOptions } from '@hedgerow/node-agent';
 import { afterEach, expect, it, vi } from 'vitest';
 import { authorityKeyPath } from '../../packages/node-agent/src/agent/index.ts';
-import { joinAsNewMember } from '../../packages/node-agent/src/agent/setup/joinAnew.ts';
+import { joinAsNewMember } from '../../packages/node-agent/src/agent/setup/rejoin.ts';
 import { statusText } from '../../packages/node-agent/src/cli/text/statusText.ts';
 import { loadAuthorityKey, signerOf } from '../../packages/node-agent/src/identity/keys/index.ts';
 import { createCleanup } from '../support/cleanup.ts';

@@ -21,7 +21,7 @@ function parsed(text: string) {
   return { text, address: must(parseAddress(text)) };
 }
 
-vi.mock('../../packages/node-agent/src/host/leaks/addressesHere.ts', async (original) => ({
+vi.mock('../../packages/node-agent/src/host/leaks/liveAddresses.ts', async (original) => ({
   ...(await original<object>()),
   addressesSeen: async () => ({
     addresses: host.live.map((text) => ({ ...parsed(text), process: '1' })),

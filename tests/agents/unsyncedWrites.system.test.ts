@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { must } from '@hedgerow/core';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { readToken } from '../../packages/node-agent/src/api/map/guard.ts';
-import { installFile } from '../../packages/node-agent/src/cli/placeFile.ts';
+import { installFile } from '../../packages/node-agent/src/cli/installFile.ts';
 import {
   createDurably,
   linkDurably,

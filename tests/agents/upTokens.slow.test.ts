@@ -5,11 +5,11 @@ import { must, refuse } from '@hedgerow/core';
 import { type Agent, joinCluster } from '@hedgerow/node-agent';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { startApi } from '../../packages/node-agent/src/api/server.ts';
-import { reuseOrCreateToken } from '../../packages/node-agent/src/cli/commands/up/keptTokens.ts';
 import {
   nextToken,
   type TokenTerms,
 } from '../../packages/node-agent/src/cli/commands/up/nextHost.ts';
+import { reuseOrCreateToken } from '../../packages/node-agent/src/cli/commands/up/savedTokens.ts';
 import { decodeToken } from '../../packages/node-agent/src/identity/token/index.ts';
 import { type Cleanup, createCleanup } from '../support/cleanup.ts';
 import { foundAndStart, quickOptions } from '../support/embedded.ts';

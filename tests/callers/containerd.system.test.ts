@@ -1,10 +1,10 @@
 // containerd as docs/reference/cni-networks.md sets it up: pods by CRI, as Kubernetes has them, and containers by ctr.
 
 import { expect, it } from 'vitest';
+import { listAllocations, pluginDir } from './callerSetup.ts';
 import { createCtr } from './containerd.ts';
 import { describeCaller, expectNoAllocations, uniqueName } from './contract.ts';
 import { type Cri, createCri } from './cri.ts';
-import { listAllocations, pluginDir } from './setting.ts';
 
 const binaries = ['containerd', 'ctr', 'crun'];
 

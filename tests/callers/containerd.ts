@@ -4,9 +4,9 @@
 import { spawn } from 'node:child_process';
 import type { Cleanup } from '../support/cleanup.ts';
 import { until } from '../support/until.ts';
+import type { CallerSetup } from './callerSetup.ts';
 import type { Caller } from './contract.ts';
 import { pageFile } from './page.ts';
-import type { CallerSetup } from './setting.ts';
 
 /** What containers consist of, in containerd's store; the one that keeps a pod's namespaces is the same. */
 export const image = 'localhost/busybox:test';

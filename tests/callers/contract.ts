@@ -7,7 +7,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { type Cleanup, createCleanup } from '../support/cleanup.ts';
 import { requires } from '../support/requires.ts';
 import type { RunResult } from '../support/run.ts';
-import { simulateHours } from '../support/timePasses.ts';
+import { simulateHours } from '../support/simulateHours.ts';
 import { until } from '../support/until.ts';
 import {
   type CallerSetup,
@@ -15,7 +15,7 @@ import {
   createCallerSetup,
   type ListedAddress,
   listAllocations,
-} from './setting.ts';
+} from './callerSetup.ts';
 
 /** A container runtime, or another program that starts containers and calls CNI plugins for them. */
 export interface Caller {

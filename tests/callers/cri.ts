@@ -2,10 +2,10 @@
 
 import type { Cleanup } from '../support/cleanup.ts';
 import { until } from '../support/until.ts';
+import type { CallerSetup } from './callerSetup.ts';
 import { createExec, image, startContainerd } from './containerd.ts';
 import type { Caller } from './contract.ts';
 import { type CriClient, createCriClient, type Field, firstString } from './criClient.ts';
-import type { CallerSetup } from './setting.ts';
 
 /** A caller whose pods can be stopped without being removed. */
 export interface Cri extends Caller {

@@ -6,8 +6,9 @@ import { createCleanup } from '../support/cleanup.ts';
 import { logLines } from '../support/logLines.ts';
 import { requires } from '../support/requires.ts';
 import { sample } from '../support/sample.ts';
-import { simulateHours } from '../support/timePasses.ts';
+import { simulateHours } from '../support/simulateHours.ts';
 import { until } from '../support/until.ts';
+import { commonBinaries } from './callerSetup.ts';
 import {
   allocatedOn,
   claim,
@@ -18,7 +19,6 @@ import {
 } from './dockerContainers.ts';
 import { createDockerHosts, type DockerHost, page, restoreBridgeSettings } from './dockerHost.ts';
 import { formSwarm, startBaselineService, startService } from './dockerSwarm.ts';
-import { commonBinaries } from './setting.ts';
 
 const binaries = [
   ...commonBinaries,

@@ -3,8 +3,8 @@
 import { addressOf, callCni } from '../support/cni.ts';
 import { hedgerowIpam, networkConfig } from '../support/testNode.ts';
 import { until } from '../support/until.ts';
+import type { ListedAddress } from './callerSetup.ts';
 import type { DockerHost } from './dockerHost.ts';
-import type { ListedAddress } from './setting.ts';
 
 /** How a container starts. */
 interface StartOptions {

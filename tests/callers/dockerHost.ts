@@ -11,11 +11,11 @@ import { createPrivateHost, type PrivateHost } from '../support/privateHost.ts';
 import { formCluster } from '../support/processCluster.ts';
 import type { RunResult } from '../support/run.ts';
 import { createHome, createNode, hedgerow, type TestNode } from '../support/testNode.ts';
-import { unitCapabilities } from '../support/unitRights.ts';
+import { unitCapabilities } from '../support/unitCapabilities.ts';
 import { until } from '../support/until.ts';
+import { createRootfs } from './callerSetup.ts';
 import { openPage, type Page, poolSpecsOnPage } from './docPage.ts';
 import { type Service, startService } from './service.ts';
-import { createRootfs } from './setting.ts';
 
 /** docs/reference/docker.md. */
 export const page: Page = openPage('reference/docker.md');

@@ -7,10 +7,15 @@ import { addressOf } from '../support/cni.ts';
 import { requires } from '../support/requires.ts';
 import { hedgerow } from '../support/testNode.ts';
 import { until } from '../support/until.ts';
+import {
+  type CallerSetup,
+  commonBinaries,
+  createCallerSetup,
+  listAllocations,
+} from './callerSetup.ts';
 import { expectNoAllocations } from './contract.ts';
 import { openPage } from './docPage.ts';
 import { type Call, createLibcni, type Libcni } from './libcni.ts';
-import { type CallerSetup, commonBinaries, createCallerSetup, listAllocations } from './setting.ts';
 
 const binaries = [...commonBinaries, 'bridge', 'ptp', 'host-local', 'ping'];
 const page = openPage('how-to/migrate.md');

@@ -2,8 +2,8 @@
 // Container runtimes that are not here call it; replay.system.test.ts has which calls they make.
 
 import { type CniAnswer, type CniCall, callCni } from '../support/cni.ts';
+import { type CallerSetup, pluginDir } from './callerSetup.ts';
 import type { NetworkList } from './page.ts';
-import { type CallerSetup, pluginDir } from './setting.ts';
 
 /** One call of a runtime. */
 export interface Call {

@@ -1,11 +1,11 @@
 // The standard plugins bridge, ptp and macvlan, each with the configuration of docs/reference/cni-networks.md.
 
 import { expect, it } from 'vitest';
-import { simulateHours } from '../support/timePasses.ts';
+import { simulateHours } from '../support/simulateHours.ts';
+import { type CallerSetup, listAllocations } from './callerSetup.ts';
 import { describeCaller, expectNoAllocations, restartAgent, uniqueName } from './contract.ts';
 import { createMainPlugin } from './mainPlugins.ts';
 import { firstPlugin, pageNetwork } from './page.ts';
-import { type CallerSetup, listAllocations } from './setting.ts';
 
 const ptp = firstPlugin(pageNetwork('/etc/cni/net.d/10-pods.conflist'));
 const bridge = firstPlugin(pageNetwork('/etc/cni/net.d/20-bridged.conflist'));

@@ -2,8 +2,8 @@
 // nothing of a runtime around it.
 
 import { type CniAnswer, type CniCall, callCni } from '../support/cni.ts';
+import { type CallerSetup, pluginDir } from './callerSetup.ts';
 import type { Caller } from './contract.ts';
-import { type CallerSetup, pluginDir } from './setting.ts';
 
 /** A caller of one plugin, whose single calls a test may make too. */
 export interface MainPlugin extends Caller {

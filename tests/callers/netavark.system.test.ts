@@ -2,9 +2,9 @@
 
 import { expect, it } from 'vitest';
 import { logLines } from '../support/logLines.ts';
+import { listAllocations } from './callerSetup.ts';
 import { describeCaller, expectNoAllocations } from './contract.ts';
 import { createNetavark, type Netavark, networkDefinition, setupRequest } from './netavark.ts';
-import { listAllocations } from './setting.ts';
 
 let netavark: Netavark;
 

@@ -2,8 +2,8 @@
 
 import type { Cleanup } from '../support/cleanup.ts';
 import { hedgerow } from '../support/testNode.ts';
+import type { CallerSetup } from './callerSetup.ts';
 import type { Caller } from './contract.ts';
-import type { CallerSetup } from './setting.ts';
 
 /** Where netavark looks for drivers, one of which is ours. */
 const driverDir = '/usr/local/lib/netavark';

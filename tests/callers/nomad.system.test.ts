@@ -5,11 +5,11 @@ import { createCleanup } from '../support/cleanup.ts';
 import { addressOf, callCni } from '../support/cni.ts';
 import { requires } from '../support/requires.ts';
 import { sample } from '../support/sample.ts';
+import { simulateHours } from '../support/simulateHours.ts';
 import { hedgerowIpam, networkConfig } from '../support/testNode.ts';
-import { simulateHours } from '../support/timePasses.ts';
 import { until } from '../support/until.ts';
+import { commonBinaries, type ListedAddress } from './callerSetup.ts';
 import { createNomadHosts, type NomadHost, page } from './nomadHost.ts';
-import { commonBinaries, type ListedAddress } from './setting.ts';
 
 const binaries = [...commonBinaries, 'micromamba', 'ptp', 'portmap', 'iptables', 'sysctl', 'ss'];
 const updates = sample([1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12], 12);

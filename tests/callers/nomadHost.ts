@@ -10,9 +10,9 @@ import { createPrivateHost, type PrivateHost } from '../support/privateHost.ts';
 import { formCluster } from '../support/processCluster.ts';
 import { createHome, createNode, hedgerow, type TestNode } from '../support/testNode.ts';
 import { until } from '../support/until.ts';
+import { installPlugins, type ListedAddress } from './callerSetup.ts';
 import { openPage, type Page } from './docPage.ts';
 import { startService } from './service.ts';
-import { installPlugins, type ListedAddress } from './setting.ts';
 
 /** docs/reference/nomad.md. */
 export const page: Page = openPage('reference/nomad.md');

@@ -12,8 +12,8 @@ import { createLan } from '../support/namespaces.ts';
 import { createPrivateHost, type PrivateHost } from '../support/privateHost.ts';
 import type { RunResult } from '../support/run.ts';
 import { createHome, createNode, hedgerow, type TestNode } from '../support/testNode.ts';
-import { unitCapabilities } from '../support/unitRights.ts';
-import { commonBinaries } from './setting.ts';
+import { unitCapabilities } from '../support/unitCapabilities.ts';
+import { commonBinaries } from './callerSetup.ts';
 
 /** Programs that these machines need. */
 export const oldClusterNeeds: readonly string[] = [

@@ -2,9 +2,9 @@
 
 import { expect, it } from 'vitest';
 import type { RunResult } from '../support/run.ts';
+import { listAllocations } from './callerSetup.ts';
 import { describeCaller, expectNoAllocations, uniqueName } from './contract.ts';
 import { createPodman } from './podman.ts';
-import { listAllocations } from './setting.ts';
 
 const RUN = ['run', '--detach', '--network', 'bridged'];
 const SLEEP = ['localhost/busybox', 'sleep', '100000'];

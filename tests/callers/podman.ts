@@ -2,9 +2,9 @@
 // there is neither systemd nor a kernel file system of its own: they concern storage and logs only.
 
 import type { PrivateHost } from '../support/privateHost.ts';
+import type { CallerSetup } from './callerSetup.ts';
 import type { Caller } from './contract.ts';
 import { pageFile } from './page.ts';
-import type { CallerSetup } from './setting.ts';
 
 /** The page's part of containers.conf. */
 const DOCUMENTED_CONFIG_PATH = '/etc/containers/containers.conf.d/cni.conf';

@@ -4,9 +4,9 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { createCleanup } from '../support/cleanup.ts';
 import { requires } from '../support/requires.ts';
 import { until } from '../support/until.ts';
+import { commonBinaries } from './callerSetup.ts';
 import { debian13Needs } from './debian13.ts';
 import { createPodmanHosts, type PodmanHost, page, startAgent } from './podmanHost.ts';
-import { commonBinaries } from './setting.ts';
 
 const needs = {
   ...debian13Needs,

@@ -9,10 +9,10 @@ import { createPrivateHost, type PrivateHost } from '../support/privateHost.ts';
 import { formCluster } from '../support/processCluster.ts';
 import type { RunResult } from '../support/run.ts';
 import { createHome, createNode, hedgerow, type TestNode } from '../support/testNode.ts';
+import { createRootfs, type ListedAddress } from './callerSetup.ts';
 import { debian13Root } from './debian13.ts';
 import { openPage, type Page, poolSpecsOnPage } from './docPage.ts';
 import { preparePodman } from './podman.ts';
-import { createRootfs, type ListedAddress } from './setting.ts';
 
 /** docs/reference/podman.md. */
 export const page: Page = openPage('reference/podman.md');

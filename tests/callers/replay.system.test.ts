@@ -5,11 +5,16 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { type Cleanup, createCleanup } from '../support/cleanup.ts';
 import type { CniAnswer } from '../support/cni.ts';
 import { requires } from '../support/requires.ts';
-import { simulateHours } from '../support/timePasses.ts';
+import { simulateHours } from '../support/simulateHours.ts';
+import {
+  type CallerSetup,
+  commonBinaries,
+  createCallerSetup,
+  listAllocations,
+} from './callerSetup.ts';
 import { expectNoAllocations, restartAgent, uniqueName } from './contract.ts';
 import { type Call, createLibcni } from './libcni.ts';
 import { pageNetwork } from './page.ts';
-import { type CallerSetup, commonBinaries, createCallerSetup, listAllocations } from './setting.ts';
 
 const binaries = [...commonBinaries, 'ptp'];
 

@@ -10,8 +10,8 @@ import {
   createRunDirectory,
   type RunDirectory,
 } from '../../packages/node-agent/src/rundir/runDirectory.ts';
-import { memoryDir } from './places.ts';
 import { bootId } from './runDirectory.ts';
+import { memoryDir } from './tempDirectories.ts';
 
 export const pool = {
   name: 'default',

@@ -14,7 +14,7 @@ import {
   removeDrained,
   sweep,
 } from '@hedgerow/core/claims';
-import { attachInProcess } from './attachHere.ts';
+import { attachInProcess } from './attachInProcess.ts';
 import { callSync, type PluginCall, type PluginResult } from './callPlugin.ts';
 import { ids, type NodeEvent } from './nodeEvent.ts';
 import { createOracle, type Oracle } from './oracle.ts';

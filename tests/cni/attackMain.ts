@@ -2,7 +2,7 @@
 // systems, in memory when none is named. Prints what it counted, and fails when anything is wrong.
 
 import { casesOf, runCases, scenarios } from './interrupt.ts';
-import { fileSystems } from './places.ts';
+import { fileSystems } from './tempDirectories.ts';
 
 let violationCount = 0;
 const fileSystemNames = process.argv.slice(2);

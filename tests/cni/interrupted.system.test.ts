@@ -6,7 +6,7 @@ import { requires } from '../support/requires.ts';
 import { sample } from '../support/sample.ts';
 import { plugin } from './callPlugin.ts';
 import { casesOf, runCases, scenarios } from './interrupt.ts';
-import { fileSystems, type TempDirectory } from './places.ts';
+import { fileSystems, type TempDirectory } from './tempDirectories.ts';
 
 /**
  * Every n-th case runs. These steps are coprime to the number of actions that can follow an interruption,

@@ -1,10 +1,10 @@
 // Gossip batches beside the transport of the release 45f18412, which knows nothing of them.
 import { join } from 'node:path';
 import { afterEach, beforeAll, describe, expect, it } from 'vitest';
-import * as gate from '../../packages/node-agent/src/transport/gate.ts';
+import * as squeeze from '../../packages/node-agent/src/transport/compression.ts';
 import * as gossip from '../../packages/node-agent/src/transport/gossip.ts';
+import * as gate from '../../packages/node-agent/src/transport/membershipCheck.ts';
 import * as nodes from '../../packages/node-agent/src/transport/node.ts';
-import * as squeeze from '../../packages/node-agent/src/transport/squeeze.ts';
 import * as peers from '../../packages/node-agent/src/transport/testPeers.ts';
 import { releaseBuild } from '../support/releases.ts';
 import { requires } from '../support/requires.ts';

@@ -1,7 +1,7 @@
 // A rule of the contract: what it says, how binding it is, where it is written, and how it is checked.
 
-import type { Harness } from './bench.ts';
 import type { Prerequisite } from './claims.ts';
+import type { Harness } from './harness.ts';
 
 /**
  * How binding: the specification's words of RFC 2119, `convention` for what CONVENTIONS.md of CNI or the

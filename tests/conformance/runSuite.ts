@@ -1,12 +1,12 @@
 // Runs all rules over one plugin, each in an environment of its own.
 
 import { existsSync } from 'node:fs';
-import { createHarness, type Harness } from './bench.ts';
-import { RuleViolation } from './broken.ts';
 import type { Prerequisite } from './claims.ts';
+import { createHarness, type Harness } from './harness.ts';
 import { isObject } from './json.ts';
 import type { Rule, RuleGroup } from './rule.ts';
 import { openEnvironment, type Subject } from './subject.ts';
+import { RuleViolation } from './violation.ts';
 
 /** The outcome of a rule. */
 export type Outcome =

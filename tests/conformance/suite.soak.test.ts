@@ -6,11 +6,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { checkEach, RuleViolation } from './broken.ts';
 import { ruleGroups } from './rules/index.ts';
 import { isCidr, isInside } from './rules/prefixes.ts';
 import { listVersions, runRule } from './runSuite.ts';
 import { readSubject, type Subject } from './subject.ts';
+import { checkEach, RuleViolation } from './violation.ts';
 
 const rules = ruleGroups.flatMap((group) => group.rules);
 let home = '';

@@ -13,7 +13,7 @@ import {
   waitingCatalogue,
   warnings,
 } from '@hedgerow/core/internal/diagnostics';
-import { withFlagNames } from '../../packages/node-agent/src/cli/inFlags.ts';
+import { withFlagNames } from '../../packages/node-agent/src/cli/flagNames.ts';
 import {
   alarmExamples,
   type Examples,

@@ -8,7 +8,7 @@ import {
 } from '../../packages/core/src/cluster/reducer/testEntries.ts';
 import { emptyReplica } from '../../packages/core/src/cluster/reducer/testSets.ts';
 import { fakeSigner } from '../../packages/core/src/crypto/index.ts';
-import { signMember } from '../../packages/core/src/entries/names.ts';
+import { signMember } from '../../packages/core/src/entries/idsAndSignatures.ts';
 
 const member = fc.constantFrom('b', 'c', 'd', 'e', 'stranger');
 const announcement = fc

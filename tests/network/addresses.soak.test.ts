@@ -9,7 +9,7 @@ import { createLan, type Host, ip, type Lan } from '../support/namespaces.ts';
 import { formCluster } from '../support/processCluster.ts';
 import { requires } from '../support/requires.ts';
 import { createHome, createNode, hedgerow } from '../support/testNode.ts';
-import { unitCapabilities } from '../support/unitRights.ts';
+import { unitCapabilities } from '../support/unitCapabilities.ts';
 import { until } from '../support/until.ts';
 
 const blocked = requires({ root: true, netns: true, binaries: ['ip', 'nft', 'setpriv', hedgerow] });

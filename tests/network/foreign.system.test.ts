@@ -7,7 +7,7 @@ import { addressOf, callCni } from '../support/cni.ts';
 import { canPing, createLan, type Host, ip } from '../support/namespaces.ts';
 import { requires } from '../support/requires.ts';
 import { createHome, createNode, hedgerowIpam } from '../support/testNode.ts';
-import { unitCapabilities } from '../support/unitRights.ts';
+import { unitCapabilities } from '../support/unitCapabilities.ts';
 import { until } from '../support/until.ts';
 
 const blocked = requires({

@@ -7,7 +7,7 @@ import { requires } from '../support/requires.ts';
 import { createHome, hedgerow } from '../support/testNode.ts';
 import { until } from '../support/until.ts';
 import { commandsOf, readBlocks } from '../tidy/fencedBlocks.ts';
-import { createShellHost, pageShowsLine } from './typedHost.ts';
+import { createShellHost, pageShowsLine } from './shellHost.ts';
 
 const page = 'docs/how-to/pools.md';
 const binaries = ['nsenter', 'ip', 'ping', 'bridge', hedgerow];

@@ -1,14 +1,14 @@
 // The guide's network of host-local, in which only `ipam.type` has changed, on two hosts with the real bridge plugin.
 
 import { expect, it, onTestFinished } from 'vitest';
+import { commonBinaries } from '../callers/callerSetup.ts';
 import { openPage } from '../callers/docPage.ts';
-import { commonBinaries } from '../callers/setting.ts';
 import { createCleanup } from '../support/cleanup.ts';
 import { createLan } from '../support/namespaces.ts';
 import { requires } from '../support/requires.ts';
 import { createHome } from '../support/testNode.ts';
 import { until } from '../support/until.ts';
-import { createShellHost, lastLine, type ShellHost } from './typedHost.ts';
+import { createShellHost, lastLine, type ShellHost } from './shellHost.ts';
 
 const page = openPage('how-to/cni-runtimes.md');
 const file = '/etc/cni/net.d/10-mynet.conf';

@@ -8,7 +8,7 @@ import { createLan } from '../support/namespaces.ts';
 import { requires } from '../support/requires.ts';
 import { createHome, hedgerow } from '../support/testNode.ts';
 import { until } from '../support/until.ts';
-import { createShellHost, lastLine, pageLine, pageShowsLine, type ShellHost } from './typedHost.ts';
+import { createShellHost, lastLine, pageLine, pageShowsLine, type ShellHost } from './shellHost.ts';
 
 const page = 'docs/reference/membership.md';
 const guide = 'docs/how-to/membership.md';

@@ -5,7 +5,7 @@ import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';
 import { type RunPlace, runPlace } from '@hedgerow/core/claims';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { liveAddressPaths } from '../../packages/node-agent/src/host/leaks/addressesHere.ts';
+import { liveAddressPaths } from '../../packages/node-agent/src/host/leaks/liveAddresses.ts';
 import { machineNamespaces } from '../../packages/node-agent/src/host/leaks/namespaces.ts';
 import {
   addressesInSandboxes,

@@ -7,7 +7,7 @@ import { requires } from '../support/requires.ts';
 import { createHome, hedgerow } from '../support/testNode.ts';
 import { until } from '../support/until.ts';
 import { commandsOf, readBlocks } from '../tidy/fencedBlocks.ts';
-import { createShellHost, lastLine, type ShellHost } from './typedHost.ts';
+import { createShellHost, lastLine, type ShellHost } from './shellHost.ts';
 
 const membership = 'docs/reference/membership.md';
 const monitoring = 'docs/how-to/monitoring.md';

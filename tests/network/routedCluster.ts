@@ -11,7 +11,7 @@ import { canPing, type Host, type Namespace } from '../support/namespaces.ts';
 import { formCluster, startReady } from '../support/processCluster.ts';
 import { createSubnets, enableForwarding, type Subnets, shellIn } from '../support/subnets.ts';
 import { createHome, createNode, hedgerow, type TestNode } from '../support/testNode.ts';
-import { unitCapabilities } from '../support/unitRights.ts';
+import { unitCapabilities } from '../support/unitCapabilities.ts';
 import { until } from '../support/until.ts';
 
 /** A member and its host. */

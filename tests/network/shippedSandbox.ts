@@ -7,7 +7,7 @@ import { fileURLToPath } from 'node:url';
 import { containersOf, findManifest, parseManifests, podOf } from '../kubernetes/manifests.ts';
 import type { CommandPrefix } from '../support/agentProcess.ts';
 import { mustRun } from '../support/run.ts';
-import { onlyCapabilities, unitCapabilities } from '../support/unitRights.ts';
+import { onlyCapabilities, unitCapabilities } from '../support/unitCapabilities.ts';
 
 const repoRoot = fileURLToPath(new URL('../..', import.meta.url)).replace(/\/$/, '');
 

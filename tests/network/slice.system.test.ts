@@ -7,7 +7,7 @@ import { createLan } from '../support/namespaces.ts';
 import { requires } from '../support/requires.ts';
 import { createHome, hedgerow } from '../support/testNode.ts';
 import { until } from '../support/until.ts';
-import { createShellHost, lastLine, pageLine, pageShowsLine, type ShellHost } from './typedHost.ts';
+import { createShellHost, lastLine, pageLine, pageShowsLine, type ShellHost } from './shellHost.ts';
 
 const path = 'docs/reference/pools.md';
 const page = openPage('reference/pools.md');

@@ -12,7 +12,7 @@ import type { Host, Namespace } from '../support/namespaces.ts';
 import { mustRun, run } from '../support/run.ts';
 import { createSubnets, enableForwarding, type Subnets, shellIn } from '../support/subnets.ts';
 import { createHome, createNode, hedgerow, type Programs, thisBuild } from '../support/testNode.ts';
-import { unitCapabilities } from '../support/unitRights.ts';
+import { unitCapabilities } from '../support/unitCapabilities.ts';
 import { until } from '../support/until.ts';
 import type { Member, Pod } from './routedCluster.ts';
 

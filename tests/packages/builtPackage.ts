@@ -5,7 +5,7 @@ import { join, resolve } from 'node:path';
 import { targets } from '../../scripts/package/targets.ts';
 import { filesBelow, fingerprint, whenChanged } from '../../scripts/setup/fingerprint.mjs';
 import { cache, dist } from '../../scripts/setup/paths.mjs';
-import { acquireLock } from '../support/madeOnce.ts';
+import { acquireLock } from '../support/cachedFolder.ts';
 import { releaseBuild } from '../support/releases.ts';
 import { mustRun } from '../support/run.ts';
 

@@ -5,9 +5,9 @@ import { cpSync, existsSync, globSync, mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { cache, root } from '../../scripts/setup/paths.mjs';
+import { createRootfs } from '../callers/callerSetup.ts';
 import { openPage } from '../callers/docPage.ts';
 import { preparePodman } from '../callers/podman.ts';
-import { createRootfs } from '../callers/setting.ts';
 import { createCleanup } from '../support/cleanup.ts';
 import { addressOf, callCni } from '../support/cni.ts';
 import { createLan, type Lan } from '../support/namespaces.ts';

@@ -14,9 +14,9 @@ import { mustRun } from '../support/run.ts';
 import { isSoak } from '../support/sample.ts';
 import { createHome } from '../support/testNode.ts';
 import { unpackImage } from './image.ts';
+import { install, upgradeAndRemove } from './installSteps.ts';
 import { createMachine } from './machine.ts';
 import { createBareRoot, createDebianRoot } from './roots.ts';
-import { install, upgradeAndRemove } from './story.ts';
 import { commandTimeoutMs, expectInstallAllocates, installInProject } from './user.ts';
 
 const isWhole = process.env['WHOLE_DEBIAN'] === '1';

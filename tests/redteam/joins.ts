@@ -3,9 +3,9 @@
 import type { Cleanup } from '../support/cleanup.ts';
 import { createNode } from '../support/testNode.ts';
 import { until } from '../support/until.ts';
-import { createRogueNode } from './attacks/thief.ts';
-import { maxUsage, type TargetCluster } from './stand.ts';
+import { createRogueNode } from './attacks/rogueNode.ts';
 import { startAttack } from './startAttack.ts';
+import { maxUsage, type TargetCluster } from './targetCluster.ts';
 
 /** Opens 500 connections a second to the first agent, and says nothing on them, while `work` is done. */
 async function duringFlood<T>(

@@ -5,8 +5,8 @@ import type { Cleanup } from '../support/cleanup.ts';
 import { usageOf } from '../support/processUsage.ts';
 import { until } from '../support/until.ts';
 import type { AttackConfig } from './attacks/attack.ts';
-import { type TargetCluster, timeAdds } from './stand.ts';
 import { startBusyLoop, startTurnAttacker } from './startAttack.ts';
+import { type TargetCluster, timeAdds } from './targetCluster.ts';
 
 const turnMs = 1000;
 

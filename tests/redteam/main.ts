@@ -12,7 +12,7 @@ import { joinWithToken } from './attacks/identity.ts';
 import { countJoins } from './joins.ts';
 import { measureAddLatency } from './latency.ts';
 import { problemsOf, type Row, tableOf, withTable } from './page.ts';
-import { createTargetCluster, secondsToRecover } from './stand.ts';
+import { createTargetCluster, secondsToRecover } from './targetCluster.ts';
 import { tryAttack } from './trial.ts';
 
 const trials = [

@@ -14,13 +14,18 @@ import { isSoak, sample } from '../support/sample.ts';
 import { hedgerowIpam, networkConfig, type TestNode } from '../support/testNode.ts';
 import { until } from '../support/until.ts';
 import { attacks } from './attacks/all.ts';
+import * as lies from './attacks/forgeries.ts';
 import { type Identity, joinWithToken } from './attacks/identity.ts';
-import * as lies from './attacks/lies.ts';
+import { heirs } from './attacks/takeovers.ts';
 import { replays } from './attacks/updates.ts';
-import { heirs } from './attacks/usurpers.ts';
+import { invalidTokens } from './invalidTokens.ts';
 import { countAttempts } from './joins.ts';
-import { invalidTokens } from './spentTokens.ts';
-import { createTargetCluster, storedStates, type TargetCluster, untilWritesStop } from './stand.ts';
+import {
+  createTargetCluster,
+  storedStates,
+  type TargetCluster,
+  untilWritesStop,
+} from './targetCluster.ts';
 import { tryAttack } from './trial.ts';
 
 /** The pause is shorter than an attack, so that ADDs meet each one. */

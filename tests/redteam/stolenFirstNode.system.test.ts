@@ -22,7 +22,7 @@ import { createNodes, formCluster, startReady, untilGuarded } from '../support/p
 import { createHome, type TestNode } from '../support/testNode.ts';
 import { until } from '../support/until.ts';
 import { joinWithToken } from './attacks/identity.ts';
-import { createRogueNode, messageFrame, type RogueNode } from './attacks/thief.ts';
+import { createRogueNode, messageFrame, type RogueNode } from './attacks/rogueNode.ts';
 
 const cleanup = createCleanup();
 let nodes: readonly TestNode[];

@@ -4,6 +4,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { Cleanup } from '../support/cleanup.ts';
 import { until } from '../support/until.ts';
 import type { Identity } from './attacks/identity.ts';
+import { startAttack } from './startAttack.ts';
 import {
   maxUsage,
   openBlocksText,
@@ -12,8 +13,7 @@ import {
   timeAdds,
   untilAgreed,
   untilWritesStop,
-} from './stand.ts';
-import { startAttack } from './startAttack.ts';
+} from './targetCluster.ts';
 
 /** What an attack led to. */
 export interface Outcome {

@@ -2,7 +2,7 @@
 import * as testing from '@hedgerow/core/testing';
 import { expect, it } from 'vitest';
 import { burstSituations, intercept, smallPoolCluster } from './mutants/bursting.ts';
-import { minute, nodeAt, wait } from './mutants/stage.ts';
+import { minute, nodeAt, wait } from './mutants/helpers.ts';
 
 it.each(Object.entries(burstSituations))(
   'a burst of ADDs keeps the invariants: %s',

@@ -1,9 +1,9 @@
 // Checkpoints with a Byzantine member, and for nodes that were offline. The same situations kill the checkpoint mutants.
 import * as testing from '@hedgerow/core/testing';
 import { expect, it } from 'vitest';
+import { acrossCheckpoints } from './mutants/acrossCheckpoints.ts';
 import { catchUpSituations } from './mutants/catchingUp.ts';
 import { votingSituations } from './mutants/deciding.ts';
-import { acrossCheckpoints } from './mutants/keptByBase.ts';
 import { owedToRetired } from './mutants/owedToRetired.ts';
 
 it.each(

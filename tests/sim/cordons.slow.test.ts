@@ -4,7 +4,7 @@ import { expect, it } from 'vitest';
 import { managerOf } from '../../packages/node-agent/src/testing/drains/manager.ts';
 import { sample } from '../support/sample.ts';
 import { guardianNames } from './mutants/draining.ts';
-import { minute, wait } from './mutants/stage.ts';
+import { minute, wait } from './mutants/helpers.ts';
 
 const seeds = Array.from({ length: 40 }, (_, seed) => seed);
 

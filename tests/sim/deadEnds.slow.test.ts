@@ -7,8 +7,8 @@ import { describe, expect, it } from 'vitest';
 import { sample } from '../support/sample.ts';
 import { cutLink, forget } from './forgets.ts';
 import { deadEnds } from './mutants/deadEnds.ts';
-import { minute, nodeAt } from './mutants/stage.ts';
-import { die, reclaimMs, startCluster } from './playedCluster.ts';
+import { minute, nodeAt } from './mutants/helpers.ts';
+import { die, reclaimMs, startCluster } from './scriptedCluster.ts';
 
 /** The plan of a node, as `action member...` for each step. */
 function planOf({ state, replica, clock, cluster }: testing.SimNode): readonly string[] {

@@ -1,7 +1,7 @@
 // Scripted cases of members that are dead or presumed dead. Random runs reach them only by chance.
 import { type Cluster, type SimNode, tellForget } from '@hedgerow/core/testing';
 import { describe, expect, it } from 'vitest';
-import { minute, nodeAt } from './mutants/stage.ts';
+import { minute, nodeAt } from './mutants/helpers.ts';
 import {
   countReserve,
   die,
@@ -12,7 +12,7 @@ import {
   settleAndCheck,
   spreadOverZones,
   startCluster,
-} from './playedCluster.ts';
+} from './scriptedCluster.ts';
 
 /** Cuts all links between a node and the others. */
 function cutOff(cluster: Cluster, node: SimNode): void {

@@ -3,7 +3,7 @@ import { allCheckers, bury, Cluster, Random, type SimNode } from '@hedgerow/core
 import { expect, it } from 'vitest';
 import { managerOf } from '../../packages/node-agent/src/testing/drains/manager.ts';
 import { sample } from '../support/sample.ts';
-import { cutLink, minute, nodeAt, wait } from './mutants/stage.ts';
+import { cutLink, minute, nodeAt, wait } from './mutants/helpers.ts';
 
 /** A settled cluster with a container on each node. */
 function busyCluster(seed: number, size: number): Cluster {

@@ -19,9 +19,9 @@ import {
   scaledToOne,
   successorDies,
 } from './mutants/draining.ts';
-import { minute, nodeAt, wait } from './mutants/stage.ts';
+import { minute, nodeAt, wait } from './mutants/helpers.ts';
 import { upgradeNodeGroup } from './nodeGroup/upgrade.ts';
-import { die } from './playedCluster.ts';
+import { die } from './scriptedCluster.ts';
 
 const pool: Pool = { name: 'default', prefix: '10.96.0.0/22', blockLength: 26, subnet: 'pool' };
 

@@ -3,7 +3,7 @@ import { alarmsOf, type NodeState } from '@hedgerow/core/cluster';
 import { firstEstate } from '@hedgerow/core/estate';
 import { allCheckers, Cluster } from '@hedgerow/core/testing';
 import { describe, expect, it } from 'vitest';
-import { minute, nodeAt, tuning } from './mutants/stage.ts';
+import { minute, nodeAt, tuning } from './mutants/helpers.ts';
 import {
   countReserve,
   die,
@@ -12,7 +12,7 @@ import {
   settleAndCheck,
   spreadOverZones,
   startCluster,
-} from './playedCluster.ts';
+} from './scriptedCluster.ts';
 
 it('an uncontended register write takes one round trip to the guardians', () => {
   const cluster = startCluster(1, 5);

@@ -4,9 +4,9 @@ import { remediesOf } from '@hedgerow/core/internal/recovery';
 import * as testing from '@hedgerow/core/testing';
 import { expect, it } from 'vitest';
 import { checkAfterAdvice, kill } from './mutants/deadEnds.ts';
-import { dropInputs } from './mutants/grantStage.ts';
+import { dropInputs } from './mutants/grantHelpers.ts';
+import { forget, minute, nodeAt, startCluster, wait } from './mutants/helpers.ts';
 import { heirDies, leave, leaveSituations } from './mutants/leaves.ts';
-import { forget, minute, nodeAt, startCluster, wait } from './mutants/stage.ts';
 
 function knowledgeOf({ state, replica, clock, cluster }: testing.SimNode) {
   if (state === undefined || replica === undefined) throw new Error('the node is down');

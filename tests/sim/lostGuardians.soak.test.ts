@@ -7,9 +7,9 @@ import {
   type SimNode,
 } from '@hedgerow/core/testing';
 import { expect, it } from 'vitest';
+import { cutLink, minute, nodeAt, tuning, wait } from './mutants/helpers.ts';
 import { countReconfigurations, guardiansOf, kill, opensBlock } from './mutants/replacing.ts';
-import { cutLink, minute, nodeAt, tuning, wait } from './mutants/stage.ts';
-import { runUntil } from './playedCluster.ts';
+import { runUntil } from './scriptedCluster.ts';
 
 const pools = [
   { name: 'default', prefix: '10.0.0.0/16', blockLength: 26, subnet: 'pool' },

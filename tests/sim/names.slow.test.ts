@@ -3,7 +3,7 @@ import * as testing from '@hedgerow/core/testing';
 import { expect, it } from 'vitest';
 import { claimsRunDir } from '../../packages/node-agent/src/testing/claimsRunDir.ts';
 import { sample } from '../support/sample.ts';
-import { startContainer, stickyNameSituations, stopContainers } from './mutants/following.ts';
+import { startContainer, stickyNameSituations, stopContainers } from './mutants/stickyNames.ts';
 
 it.each(Object.entries(stickyNameSituations))(
   'sticky names keep the invariants: %s',

@@ -4,7 +4,7 @@ import * as testing from '@hedgerow/core/testing';
 import { expect, it } from 'vitest';
 import { claimsRunDir } from '../../packages/node-agent/src/testing/claimsRunDir.ts';
 import { offlineSituations } from './mutants/edgeSites.ts';
-import { cutLink, minute, nodeAt, wait } from './mutants/stage.ts';
+import { cutLink, minute, nodeAt, wait } from './mutants/helpers.ts';
 
 it.each(['rebootedAlone', 'wipedOffline', 'closedAndReopened'] as const)(
   'offline blocks keep the invariants with the real run directory: %s',

@@ -3,7 +3,7 @@
 import { type Alarm, alarmsOf, type NodeState } from '@hedgerow/core/cluster';
 import { tellForget } from '@hedgerow/core/testing';
 import { describe, expect, it } from 'vitest';
-import { type QuarantineCause, quarantineCauses } from './quarantine/ways.ts';
+import { type QuarantineCause, quarantineCauses } from './quarantine/causes.ts';
 import { World } from './quarantine/world.ts';
 
 /** Enough containers to fill more than one block. */

@@ -2,7 +2,7 @@
 import * as testing from '@hedgerow/core/testing';
 import { expect, it } from 'vitest';
 import { sample } from '../support/sample.ts';
-import { minute, nodeAt, startCluster, wait } from './mutants/stage.ts';
+import { minute, nodeAt, startCluster, wait } from './mutants/helpers.ts';
 
 const pools = [{ name: 'lan', prefix: '10.32.0.0/24', blockLength: 28, subnet: 'pool' }] as const;
 const holdingsOf = (node: testing.SimNode) => node.state?.register.value.estate.holdings ?? [];

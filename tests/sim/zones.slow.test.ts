@@ -4,9 +4,9 @@ import * as testing from '@hedgerow/core/testing';
 import { type Cluster, type ClusterOptions, tellForget } from '@hedgerow/core/testing';
 import { expect, it } from 'vitest';
 import { claimsRunDir } from '../../packages/node-agent/src/testing/claimsRunDir.ts';
-import { minute, nodeAt, tuning, wait } from './mutants/stage.ts';
+import { minute, nodeAt, tuning, wait } from './mutants/helpers.ts';
 import { rezoned } from './mutants/zoning.ts';
-import { die, settleAndCheck, startCluster } from './playedCluster.ts';
+import { die, settleAndCheck, startCluster } from './scriptedCluster.ts';
 
 const layout = { blockLength: 29, subnet: 'pool' } as const;
 const pool: Pool = { name: 'lan', prefix: '10.96.0.0/26', ...layout, zone: ['zone-1'] };

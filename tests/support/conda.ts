@@ -2,7 +2,7 @@
 
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { cachedFolder } from './madeOnce.ts';
+import { cachedFolder } from './cachedFolder.ts';
 import { mustRun } from './run.ts';
 
 /** The `bin` folder of an environment with these packages, such as `nomad=1.11`. The first call downloads them into .cache. */

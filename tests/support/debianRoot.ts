@@ -7,7 +7,7 @@ import { existsSync, mkdirSync, renameSync, rmSync, symlinkSync, writeFileSync }
 import { join } from 'node:path';
 import { reopenApt } from '../../scripts/setup/apt.mjs';
 import { cache } from '../../scripts/setup/paths.mjs';
-import { acquireLock } from './madeOnce.ts';
+import { acquireLock } from './cachedFolder.ts';
 import { mustRun } from './run.ts';
 
 /** The root with these packages and all that they need. Needs root, `dpkg-deb` and a mirror. */

@@ -141,7 +141,7 @@ exec chroot . sh -c 'umount -l /mnt && exec "$@"' enter "$@"
 const repoRoot = fileURLToPath(new URL('../..', import.meta.url)).replace(/\/$/, '');
 
 const NAMESPACES = ['--mount', '--net', '--pid', '--cgroup', '--uts', '--time'];
-/** A host has been up for two days, and this machine perhaps for a minute: see timePasses.ts. */
+/** A host has been up for two days, and this machine perhaps for a minute: see simulateHours.ts. */
 const UPTIME_FLAGS = ['--boottime', '172800'];
 const SBIN = '/usr/local/sbin:/usr/sbin:/sbin';
 

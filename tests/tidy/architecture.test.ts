@@ -1,9 +1,9 @@
 // The architecture pages match the tree: they name every folder, every path that they name exists, and their diagrams show the layers
-// that `rules/rooms.ts` enforces.
+// that `rules/layers.ts` enforces.
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { expect, it } from 'vitest';
-import { layeredFolders } from './rules/rooms.ts';
+import { layeredFolders } from './rules/layers.ts';
 
 const root = fileURLToPath(new URL('../../', import.meta.url));
 const pages = [
@@ -12,7 +12,7 @@ const pages = [
   'tests/README.md',
 ];
 const page = pages.map((path) => readFileSync(root + path, 'utf8')).join('\n');
-/** The layers of the other folders are listed only in `rules/rooms.ts`. */
+/** The layers of the other folders are listed only in `rules/layers.ts`. */
 const documentedFolders = layeredFolders.filter(
   ({ folder }) => !/\/(testing|claims)$/.test(folder),
 );

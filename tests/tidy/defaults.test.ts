@@ -33,13 +33,13 @@ function flagDefault(words: string, flag: string): number {
 const cooldown = 'book/candidates.ts defaultRestMs';
 const maxCooldown = 'pool/bounds.ts maxCooldownMs';
 const maxSticky = 'pool/bounds.ts maxStickyMs';
-const waitMs = 'claims/allocation/claimWish.ts defaultWaitMs';
+const waitMs = 'claims/allocation/claimInPool.ts defaultWaitMs';
 const maxWaitMs = 'contract/ipam.ts maxWaitMs';
 const burstWaitMs = 'verbs/waiter.ts burstWaitMs';
 const tokenTtl = 'identity/token/issue.ts defaultTokenTtlMs';
 const tokenUses = 'admission/answerJoin.ts maxJoinsPerToken';
 const minHoldDown = 'cli/config/values.ts minHoldDownMs';
-const traded = 'estate/traded.ts mostTraded';
+const traded = 'estate/partnerLimit.ts mostTraded';
 const block = 2 ** readConstant('pool/blockSize.ts largeBlockBits');
 
 /** By page and by the start of a table row: values that the rest of the row states, in this order. */
@@ -87,7 +87,7 @@ const rows: Readonly<Record<string, Readonly<Record<string, readonly Value[]>>>>
     authorities: ['entries/clusterShape.ts maxAuthorities'],
     'token lifetime': ['identity/token/issue.ts maxTokenTtlMs', tokenTtl],
     'joins with a token': [tokenUses],
-    'how far a sponsor': ['identity/token/judge.ts maxClockSkewMs'],
+    'how far a sponsor': ['identity/token/validate.ts maxClockSkewMs'],
     'addresses to dial': ['identity/token/token.ts maxDialAddresses'],
     announcement: ['entries/entryShape.ts maxAnnounced'],
     'announced host': ['hostPrefixes.ts maxHostAddresses', 'hostPrefixes.ts maxHostPrefixes'],
@@ -103,18 +103,21 @@ const rows: Readonly<Record<string, Readonly<Record<string, readonly Value[]>>>>
     'prefixes in a census': ['messages.ts maxCensusItems'],
     'grant rate': [tuning.grantsPerMinute, tuning.grantBurst],
     'grants to one peer': ['exchange/donor.ts maxGrantsAtFullRate'],
-    'donors per round': ['asker.ts maxDialledDonors', 'asker.ts maxRefillDonors'],
-    'owners that one survey': ['supply/search.ts maxSurveyed', 'supply/search.ts maxOutstanding'],
+    'donors per round': ['requester.ts maxDialledDonors', 'requester.ts maxRefillDonors'],
+    'owners that one survey': ['supply/survey.ts maxSurveyed', 'supply/survey.ts maxOutstanding'],
     'blocks that one owner': ['messages.ts maxOffers'],
     'register value': ['register/estateRules.ts maxEstateBytes'],
     'changes per write': ['messages.ts maxChanges'],
-    'registers per guardian': ['register/wanted.ts maxGuardedRegisters'],
+    'registers per guardian': ['register/guardianChoice.ts maxGuardedRegisters'],
     'changes of guardians': ['guarding/acceptors.ts maxEpochBurst'],
     'hosts that one census': ['codec/shapes.ts maxOwners'],
-    'census timeout': ['census/mayTake.ts minTimeoutMs', 'census/mayTake.ts timeoutPerMemberMs'],
+    'census timeout': [
+      'census/conditions.ts minTimeoutMs',
+      'census/conditions.ts timeoutPerMemberMs',
+    ],
     'registers of departed': [
-      'guarding/over.ts departedRegistersToKeep',
-      'guarding/over.ts retentionReclaimDelays',
+      'guarding/pruning.ts departedRegistersToKeep',
+      'guarding/pruning.ts retentionReclaimDelays',
     ],
     'one dispute': ['clusterShape.ts maxUpheldRecords', 'clusterShape.ts maxYieldingMembers'],
     'probe before': [
@@ -130,7 +133,7 @@ const rows: Readonly<Record<string, Readonly<Record<string, readonly Value[]>>>>
     'one checkpoint': ['checkpoint/codec.ts maxCheckpointBytes'],
     'kept in a checkpoint': ['replica/fold.ts retainedSets', 'replica/fold.ts retainedProofs'],
     'round trip': ['transport/protocols.ts maxRoundTripMs'],
-    'connections per host': ['transport/doorkeeper.ts maxPerMember'],
+    'connections per host': ['transport/connectionAdmission.ts maxPerMember'],
     'direct message': ['codec/fields.ts maxFrameBytes'],
     'gossip message': ['transport/gossip.ts maxGossipBytes'],
     'held addresses': ['fence/statement.ts maxHeldAddresses'],
@@ -193,16 +196,16 @@ const phrases: readonly (readonly [string, Value])[] = [
   ['polls only #', 'integrations/controller/alarms.ts batchSize'],
   ['every living host, #', 'census/heir.ts maxConcurrentPolls'],
   ['`key rotate` confirms #', 'admission/preSharedKeys.ts dialsPerSecond'],
-  ['only counts, for up to #', 'status/about.ts maxBlocks'],
+  ['only counts, for up to #', 'status/nodeSummary.ts maxBlocks'],
   ['any container in a pool of up to #', 'exchange/donor.ts maxSingleNodePoolSize'],
   ['up to #(?=, or up to .* with a static area)', 'pool/blockSize.ts maxSingleAddressBlocks'],
   ['up to #(?= with a static area)', 'pool/blockSize.ts maxSingleBlocksWithStatic'],
   ['Below #(?= addresses, `init`)', 'cli/text/scattered.ts smallPoolSize'],
   ['After #(?= the host reports `words`)', 'reducer/report.ts announcementTimeoutMs'],
-  ['waiting code `space` for #', 'supply/search.ts resultRetentionMs'],
+  ['waiting code `space` for #', 'supply/survey.ts resultRetentionMs'],
   ['`details` has at most #', 'contract/answer.ts maxDetailsLength'],
-  ['the ADD waits up to #', 'claims/allocation/patience.ts otherNodeWaitMs'],
-  ['half of `waitMs` and at most #', 'claims/allocation/patience.ts releaseWaitMs'],
+  ['the ADD waits up to #', 'claims/allocation/waitBudget.ts otherNodeWaitMs'],
+  ['half of `waitMs` and at most #', 'claims/allocation/waitBudget.ts releaseWaitMs'],
   ['at least #(?= ADDs wait)', 'verbs/waiter.ts burstSize'],
   ['removes the library.s after #', 'rundir/waiters.ts leaseMs'],
   ['JSON body of up to #', 'api/router.ts maxBodyBytes'],

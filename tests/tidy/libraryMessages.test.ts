@@ -1,7 +1,7 @@
 // The diagnostics that a replica of `openIpam` can report advise calls, and no commands.
 import { alarms, waitingCatalogue } from '@hedgerow/core/internal/diagnostics';
 import { expect, it } from 'vitest';
-import { rewordForLibrary } from '../../packages/node-agent/src/wording/inCalls.ts';
+import { rewordForLibrary } from '../../packages/node-agent/src/wording/libraryAdvice.ts';
 import { alarmExamples, waitingExamples } from '../generators/diagnosticExamples.ts';
 
 function expectCalls(messages: object, examples: Readonly<Record<string, readonly object[]>>) {

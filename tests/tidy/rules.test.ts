@@ -57,7 +57,7 @@ const examples: Readonly<Record<keyof typeof rules, Examples>> = {
       { 'packages/node-agent/src/b/a.ts': "import { a } from '@hedgerow/core'; import '../c.ts';" },
     ],
   },
-  roomCards: {
+  declaredCalls: {
     bad: [
       { 'packages/core/src/cluster/blocks/index.ts': '/**\n * May call: writes.\n */' },
       {
@@ -74,7 +74,7 @@ const examples: Readonly<Record<keyof typeof rules, Examples>> = {
       { 'packages/core/src/cluster/reducer/index.ts': '/**\n * May call: all modules.\n */' },
     ],
   },
-  roomOrder: {
+  layerOrder: {
     bad: [
       { 'packages/core/src/cluster/state/a.ts': "import { a } from '../writes/index.ts';" },
       { 'packages/core/src/cluster/blocks/a.ts': "import type { a } from '../members/index.ts';" },
@@ -143,7 +143,7 @@ const examples: Readonly<Record<keyof typeof rules, Examples>> = {
       inAgent("import { rmSync } from 'node:fs';", 'rundir/a.ts'),
     ],
   },
-  folderCircles: {
+  folderCycles: {
     bad: [
       { ...knows('tests/a/x.ts', '../b/y.ts'), ...knows('tests/b/y.ts', '../a/z.ts') },
       {

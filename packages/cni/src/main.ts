@@ -5,7 +5,7 @@ import { chainedResult } from './contract/chain.ts';
 import { type CniError, type CniResult, cniError, errorCode } from './contract/errors.ts';
 import { type JsonObject, readText } from './contract/fields.ts';
 import { readConfig } from './contract/input.ts';
-import { describeNetwork } from './contract/source.ts';
+import { describeNetwork } from './contract/networkFiles.ts';
 import {
   aboutText,
   atLeast,

@@ -4,8 +4,8 @@
  * `testing/run/deprecated.ts`, so that importing a small entry point does not load either.
  */
 import type * as keys from './crypto/index.ts';
+import * as names from './entries/idsAndSignatures.ts';
 import * as entries from './entries/index.ts';
-import * as names from './entries/names.ts';
 import * as genesis from './membership/genesis.ts';
 import * as pool from './pool/index.ts';
 import * as onePool from './pool/pool.ts';

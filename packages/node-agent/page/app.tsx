@@ -8,7 +8,7 @@ import type { Feed } from './feed/feed.ts';
 import { HostsView } from './hosts/hostsView.tsx';
 import { useListing } from './hosts/useListing.ts';
 import { assignColours, type Colours } from './map/colours.ts';
-import { withReportedBlocks } from './map/others.ts';
+import { withReportedBlocks } from './map/reportedUsage.ts';
 import { sceneOf } from './map/scene.ts';
 import { Details } from './panels/details.tsx';
 import { Events } from './panels/events.tsx';
@@ -19,10 +19,10 @@ import { MemberColours } from './panels/swatch.tsx';
 import { Timeline } from './panels/timeline.tsx';
 import { TopBar } from './panels/topBar.tsx';
 import { Totals } from './panels/totals.tsx';
+import type { SearchResult } from './text/find.ts';
 import type { MapSelection, View } from './types.ts';
 import { DurablePool } from './view/durablePool.tsx';
 import { MapPanel } from './view/mapPanel.tsx';
-import type { SearchResult } from './words/find.ts';
 
 /** `tick` changes with each update of the feed, to force a render. */
 export function App({ feed }: { readonly feed: Feed; readonly tick: number }) {

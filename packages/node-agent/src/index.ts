@@ -7,7 +7,7 @@ import './requireNode.ts';
 
 export { must, type Refusal, RefusalError, type Result } from '@hedgerow/core';
 // Export directly, because the declarations of agent/index.ts need libp2p's types, which the package does not install.
-export type { Born } from './agent/setup/born.ts';
+export type { Born } from './agent/setup/createMember.ts';
 export { type Founded, type InitOptions, initCluster } from './agent/setup/initCluster.ts';
 export { type JoinOptions, joinCluster } from './agent/setup/joinCluster.ts';
 export { loadAuthority } from './agent/setup/loadAuthority.ts';

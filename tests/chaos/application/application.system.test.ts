@@ -24,7 +24,7 @@ import {
 } from '../systemd/site.ts';
 import { Client } from './client.ts';
 import { compose, crash, installProjects, type Project, ports } from './projects.ts';
-import { deployStandardProject, relayPort } from './stock.ts';
+import { deployStandardProject, relayPort } from './standardProjects.ts';
 
 const binaries = [...(needs.binaries ?? []), 'curl'];
 

@@ -3,7 +3,7 @@
 import { stringify } from 'yaml';
 import { openPage } from '../../callers/docPage.ts';
 import type { Server } from '../systemd/site.ts';
-import type { StandardProject } from './stock.ts';
+import type { StandardProject } from './standardProjects.ts';
 
 export type Project = 'shop' | 'wiki';
 

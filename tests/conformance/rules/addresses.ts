@@ -1,10 +1,10 @@
 // Which addresses are given: each to one attachment only, all of them, and again when they are free.
 
-import { describeAnswer } from '../bench.ts';
-import { expect } from '../broken.ts';
+import { describeAnswer } from '../harness.ts';
 import { abbreviate } from '../json.ts';
 import type { RuleGroup } from '../rule.ts';
-import { exhaustRange, releaseRange } from './fillUp.ts';
+import { expect } from '../violation.ts';
+import { exhaustRange, releaseRange } from './exhaustRange.ts';
 
 const SOURCE = "the plugin's documentation";
 

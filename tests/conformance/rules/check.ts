@@ -1,10 +1,10 @@
 // CHECK compares the result that a runtime received with the current allocation.
 
-import type { AddResult, Harness } from '../bench.ts';
-import { describeAnswer } from '../bench.ts';
-import { checkEach, expect } from '../broken.ts';
+import type { AddResult, Harness } from '../harness.ts';
+import { describeAnswer } from '../harness.ts';
 import type { JsonObject } from '../json.ts';
 import type { RuleGroup } from '../rule.ts';
+import { checkEach, expect } from '../violation.ts';
 import { versionsInRange } from './everyVersion.ts';
 
 /** CHECK of this attachment with this result in `prevResult`. */

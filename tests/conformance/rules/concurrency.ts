@@ -1,9 +1,9 @@
 // Many containers at once: runtimes start them in parallel, and no runtime locks for a plugin.
 
-import { parseAddResult } from '../bench.ts';
-import { expect } from '../broken.ts';
+import { parseAddResult } from '../harness.ts';
 import type { RuleGroup } from '../rule.ts';
-import { exhaustRange } from './fillUp.ts';
+import { expect } from '../violation.ts';
+import { exhaustRange } from './exhaustRange.ts';
 
 const SOURCE = '1.1.0, section 3, Lifecycle & Ordering';
 const CONCURRENT_CALLS = 32;

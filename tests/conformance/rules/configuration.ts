@@ -1,9 +1,9 @@
 // What a plugin makes of its configuration: what is its own it follows, what is not it leaves alone.
 
-import { describeAnswer } from '../bench.ts';
-import { checkEach, expect } from '../broken.ts';
+import { describeAnswer } from '../harness.ts';
 import { abbreviate, type JsonObject, sameJson } from '../json.ts';
 import type { RuleGroup } from '../rule.ts';
+import { checkEach, expect } from '../violation.ts';
 import { checkAddPerVersion } from './everyVersion.ts';
 import { isInside } from './prefixes.ts';
 

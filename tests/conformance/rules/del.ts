@@ -1,11 +1,11 @@
 // DEL releases what an attachment holds, by the attachment alone, and never stands in a runtime's way.
 
 import { rmSync } from 'node:fs';
-import { describeAnswer } from '../bench.ts';
-import { checkEach, expect } from '../broken.ts';
+import { describeAnswer } from '../harness.ts';
 import type { JsonObject } from '../json.ts';
 import type { RuleGroup } from '../rule.ts';
-import { exhaustRange } from './fillUp.ts';
+import { checkEach, expect } from '../violation.ts';
+import { exhaustRange } from './exhaustRange.ts';
 
 const PREV_RESULT_CASES: readonly (readonly [string, JsonObject])[] = [
   ['absent', {}],

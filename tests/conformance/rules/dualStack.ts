@@ -1,9 +1,9 @@
 // One ADD, one address of each family, all or none.
 
 import { isIP } from 'node:net';
-import { expect } from '../broken.ts';
 import { abbreviate } from '../json.ts';
 import type { RuleGroup } from '../rule.ts';
+import { expect } from '../violation.ts';
 import { isInside } from './prefixes.ts';
 
 export const dualStack: RuleGroup = {

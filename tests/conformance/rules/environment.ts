@@ -1,9 +1,9 @@
 // The variables of the protocol: missing, hostile, or more of them than needed.
 
-import { describeAnswer } from '../bench.ts';
-import { checkEach, expect } from '../broken.ts';
 import type { Answer } from '../callPlugin.ts';
+import { describeAnswer } from '../harness.ts';
 import type { RuleGroup } from '../rule.ts';
+import { checkEach, expect } from '../violation.ts';
 
 const SOURCE = '1.1.0, section 5, Error; section 2, Parameters';
 

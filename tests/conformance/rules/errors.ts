@@ -1,11 +1,11 @@
 // What a plugin prints when it cannot do what it is asked.
 
-import type { Harness } from '../bench.ts';
-import { describeAnswer } from '../bench.ts';
-import { checkEach, expect } from '../broken.ts';
 import type { Answer } from '../callPlugin.ts';
+import type { Harness } from '../harness.ts';
+import { describeAnswer } from '../harness.ts';
 import { abbreviate } from '../json.ts';
 import type { RuleGroup } from '../rule.ts';
+import { checkEach, expect } from '../violation.ts';
 
 /** Codes that the specification has; from 100 on they are the plugin's own. */
 const SPEC_CODES = new Set([1, 2, 3, 4, 5, 6, 7, 11, 50, 51]);

@@ -1,7 +1,7 @@
 // Checks that hold for each version alike.
 
-import type { AddResult, Harness } from '../bench.ts';
-import { checkEach } from '../broken.ts';
+import type { AddResult, Harness } from '../harness.ts';
+import { checkEach } from '../violation.ts';
 
 /** Checks what an ADD of each tested version gives; deletes it again. */
 export function checkAddPerVersion(

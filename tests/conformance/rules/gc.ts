@@ -1,11 +1,11 @@
 // GC releases what is not in the runtime's list of valid attachments, in this network, and nothing else.
 
-import type { Harness } from '../bench.ts';
-import { describeAnswer } from '../bench.ts';
-import { checkEach, expect } from '../broken.ts';
+import type { Harness } from '../harness.ts';
+import { describeAnswer } from '../harness.ts';
 import type { JsonObject } from '../json.ts';
 import type { RuleGroup } from '../rule.ts';
-import { exhaustRange } from './fillUp.ts';
+import { checkEach, expect } from '../violation.ts';
+import { exhaustRange } from './exhaustRange.ts';
 
 const SOURCE = '1.1.0, section 2, GC';
 

@@ -1,9 +1,9 @@
 // Standard input in every bad form: the right code, and never a crash or a hang.
 
-import { describeAnswer } from '../bench.ts';
-import { checkEach, expect } from '../broken.ts';
 import type { Answer } from '../callPlugin.ts';
+import { describeAnswer } from '../harness.ts';
 import type { RuleGroup } from '../rule.ts';
+import { checkEach, expect } from '../violation.ts';
 
 const SOURCE = '1.1.0, section 5, Error';
 

@@ -4,9 +4,9 @@
 // strace ends the process at the n-th of its calls that change files, for each n until it survives, so that
 // each run hits the same places. It hits each thread's n-th call, and there are never fewer.
 
-import { type Harness, parseAddResult, type Verb } from '../bench.ts';
-import { expect } from '../broken.ts';
+import { type Harness, parseAddResult, type Verb } from '../harness.ts';
 import type { RuleGroup } from '../rule.ts';
+import { expect } from '../violation.ts';
 
 /** Calls that change files, by the names of both new and old kernels' interfaces. */
 const MUTATING_SYSCALLS = [

@@ -1,10 +1,10 @@
 // ADD for an attachment that is there already: runtimes should not, and do after a lost answer.
 
-import { describeAnswer, parseAddResult } from '../bench.ts';
-import { checkEach, expect } from '../broken.ts';
+import { describeAnswer, parseAddResult } from '../harness.ts';
 import { abbreviate, sameJson } from '../json.ts';
 import type { RuleGroup } from '../rule.ts';
-import { exhaustRange } from './fillUp.ts';
+import { checkEach, expect } from '../violation.ts';
+import { exhaustRange } from './exhaustRange.ts';
 
 export const repeatedAdd: RuleGroup = {
   title: 'Repeated ADD',

@@ -1,11 +1,11 @@
 // Addresses that a runtime asks for, in the three ways of CONVENTIONS.md.
 
-import type { CallOptions, Harness } from '../bench.ts';
-import { describeAnswer, parseAddResult, withoutPrefixLength } from '../bench.ts';
-import { expect } from '../broken.ts';
 import type { RequestMethod } from '../claims.ts';
+import type { CallOptions, Harness } from '../harness.ts';
+import { describeAnswer, parseAddResult, withoutPrefixLength } from '../harness.ts';
 import { abbreviate } from '../json.ts';
 import type { Rule, RuleGroup } from '../rule.ts';
+import { expect } from '../violation.ts';
 
 const METHODS: readonly RequestMethod[] = ['runtimeConfig.ips', 'args.cni.ips', 'CNI_ARGS'];
 

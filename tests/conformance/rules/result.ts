@@ -1,10 +1,10 @@
 // What ADD answers: an abbreviated result, shaped for the version asked.
 
 import { isIP } from 'node:net';
-import { withoutPrefixLength } from '../bench.ts';
-import { checkEach, expect } from '../broken.ts';
+import { withoutPrefixLength } from '../harness.ts';
 import { abbreviate, isObject } from '../json.ts';
 import type { RuleGroup } from '../rule.ts';
+import { checkEach, expect } from '../violation.ts';
 import { checkAddPerVersion, versionsInRange } from './everyVersion.ts';
 import { isCidr } from './prefixes.ts';
 

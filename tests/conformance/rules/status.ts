@@ -1,9 +1,9 @@
 // STATUS tells a runtime whether ADD can work now.
 
-import { describeAnswer } from '../bench.ts';
-import { expect } from '../broken.ts';
+import { describeAnswer } from '../harness.ts';
 import type { RuleGroup } from '../rule.ts';
-import { exhaustRange } from './fillUp.ts';
+import { expect } from '../violation.ts';
+import { exhaustRange } from './exhaustRange.ts';
 
 const SOURCE = '1.1.0, section 2, STATUS';
 

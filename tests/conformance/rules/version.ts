@@ -1,9 +1,9 @@
 // VERSION tells a runtime which versions it may speak, before anything is configured.
 
-import { describeAnswer } from '../bench.ts';
-import { checkEach, expect } from '../broken.ts';
+import { describeAnswer } from '../harness.ts';
 import { abbreviate } from '../json.ts';
 import type { RuleGroup } from '../rule.ts';
+import { checkEach, expect } from '../violation.ts';
 
 const semver = /^\d+\.\d+\.\d+$/;
 

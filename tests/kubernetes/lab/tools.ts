@@ -3,8 +3,8 @@
 import { globSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { openApt } from '../../../scripts/setup/apt.mjs';
+import { cachedFolder } from '../../support/cachedFolder.ts';
 import { condaBin } from '../../support/conda.ts';
-import { cachedFolder } from '../../support/madeOnce.ts';
 import type { Needs } from '../../support/requires.ts';
 import { mustRun } from '../../support/run.ts';
 

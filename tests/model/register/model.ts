@@ -14,7 +14,7 @@ import type {
   ProposerState,
   ProposerStep,
 } from '@hedgerow/core/register';
-import { canonicalize, StringInterner } from './canon.ts';
+import { canonicalize, StringInterner } from './canonical.ts';
 import type { RegisterCode } from './code.ts';
 import { type Letter, toyRules } from './toy.ts';
 

@@ -3,8 +3,8 @@
 // `owner` owns the register and writes a, then b; `heir` is an heir and writes H. Ballots of `heir` come before those
 // of `owner` at equal counters.
 import type { GuardianSet } from '@hedgerow/core/estate';
+import { forgedProposals } from './byzantine.ts';
 import { realCode } from './code.ts';
-import { forgedProposals } from './lies.ts';
 import type { Actor, Model } from './model.ts';
 
 /** Guardians g<from> to g<from + count - 1> of an epoch. */

@@ -1,5 +1,5 @@
 // All that can happen next in a state, and what the checkers say to it.
-import { ListInterner } from './canon.ts';
+import { ListInterner } from './canonical.ts';
 import { checkOutcome, type Knowledge } from './checks.ts';
 import {
   Interner,
@@ -13,7 +13,7 @@ import {
 } from './model.ts';
 import { type InternedReaction, Reactions } from './reactions.ts';
 import { canTimeOut, isObsolete, type Move, type State, type StateLayout } from './state.ts';
-import { describeGoal, describeOutcome, describePost } from './story.ts';
+import { describeGoal, describeOutcome, describePost } from './trace.ts';
 
 export class Moves {
   readonly model: Model;

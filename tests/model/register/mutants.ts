@@ -1,6 +1,6 @@
 // Faults that are patched into a copy of the register code, each with a model in which it must show.
 
-import { forgedProposals } from './lies.ts';
+import { forgedProposals } from './byzantine.ts';
 import type { Model } from './model.ts';
 import { guardians } from './models.ts';
 
@@ -55,7 +55,7 @@ export const mutants: readonly Mutant[] = [
     name: 'take a guardian’s proposal without what it was read from',
     edits: [
       [
-        'grounds.ts',
+        'justification.ts',
         'const from = verifyBasis(rules, { owner, set }, ballot, digest, basis);',
         "const from = verifyBasis(rules, { owner, set }, ballot, digest, basis) ?? { counter: 0, proposer: '', bootNonce: '' };",
       ],

@@ -1,6 +1,6 @@
 // What each part does with each input, worked out once by the real code and remembered as numbers.
 import type { Goal, ProposerOutcome } from '@hedgerow/core/register';
-import { falseAnswers, isUnauthorized, withEquivocation } from './lies.ts';
+import { falseAnswers, isUnauthorized, withEquivocation } from './byzantine.ts';
 import {
   beginGoal,
   deliverToAcceptor,

@@ -6,7 +6,7 @@ import type { Model } from './model.ts';
 import { guardians } from './models.ts';
 import { Moves } from './moves.ts';
 import { mutants } from './mutants.ts';
-import { seededRandom } from './randomOf.ts';
+import { seededRandom } from './seededRandom.ts';
 import { withMutant } from './withMutant.ts';
 
 const busy = { code: realCode, counters: 60, tries: 5 };

@@ -2,7 +2,7 @@
 //
 // Guardians with the same role are ordered by what can be told of them without names. Any order gives a
 // sound key, because the key is the whole state under a renaming; a good order gives fewer keys.
-import { canonicalize, StringInterner } from './canon.ts';
+import { canonicalize, StringInterner } from './canonical.ts';
 import type { Model } from './model.ts';
 import type { Moves } from './moves.ts';
 import type { State } from './state.ts';

@@ -1,10 +1,10 @@
 // All attacks by name.
 import type { Attack } from './attack.ts';
-import * as lies from './lies.ts';
-import * as nonsense from './nonsense.ts';
-import * as strangers from './strangers.ts';
+import * as lies from './forgeries.ts';
+import * as nonsense from './protocolAbuse.ts';
+import * as usurpers from './takeovers.ts';
+import * as strangers from './tcpFloods.ts';
 import * as updates from './updates.ts';
-import * as usurpers from './usurpers.ts';
 
 /** What takes nothing but a way to the port. */
 export const keylessAttacks: Readonly<Record<string, Attack>> = { ...strangers };

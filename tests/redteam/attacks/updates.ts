@@ -4,7 +4,7 @@ import { randomInt } from 'node:crypto';
 import { yjsEncoding } from '@hedgerow/core/replica';
 import { gossipTopic } from '../../../packages/node-agent/src/transport/protocols.ts';
 import type { Attack } from './attack.ts';
-import { attackEachTarget, floodStream, messageFrame } from './thief.ts';
+import { attackEachTarget, floodStream, messageFrame } from './rogueNode.ts';
 
 function updateFrame(update: Uint8Array): Uint8Array {
   return messageFrame({ type: 'syncUpdate', update, more: true });

@@ -1,7 +1,7 @@
 // Breakages of the receiving side: what is accepted, and what is acknowledged.
 import { type Mutant, mutant } from './types.ts';
 
-const recipientFile = 'cluster/exchange/taker.ts';
+const recipientFile = 'cluster/exchange/recipient.ts';
 const changeFile = 'estate/change.ts';
 const counterRefusal = [
   "    return refuse('counter', `grant $",
@@ -93,7 +93,7 @@ export const acceptMutants: readonly Mutant[] = [
     patches: [
       { file: recipientFile, search: ' || body.owner !== state.member', replace: '' },
       {
-        file: 'estate/taking.ts',
+        file: 'estate/acceptRecord.ts',
         search: 'body.owner !== estate.member',
         replace: "body.owner === ''",
       },

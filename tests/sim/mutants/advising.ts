@@ -31,7 +31,7 @@ export const adviceMutants: readonly Mutant[] = [
     mutant(
       'eachNamesTheOther',
       'a node that cannot run a plain forget refuses the force-forget too',
-      'cluster/census/mayTake.ts',
+      'cluster/census/conditions.ts',
       'if (mustForgetFirst(turn, owner, owners)) {',
       'if (canBeForgotten(turn, owner)) {',
     ),

@@ -2,7 +2,7 @@
 import type { Message } from '@hedgerow/core/cluster';
 import type { Pool } from '@hedgerow/core/pool';
 import type { Cluster, SimNode } from '@hedgerow/core/testing';
-import { nodeAt, type Simulator, startCluster, wait } from './stage.ts';
+import { nodeAt, type Simulator, startCluster, wait } from './helpers.ts';
 
 /** Starts containers at once, and reports their number ten times a second as the agent does. Returns what went wrong. */
 function burst(cluster: Cluster, node: SimNode, size: number): string | undefined {

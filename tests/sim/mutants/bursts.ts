@@ -8,7 +8,7 @@ export const bursts: readonly Mutant[] = [
     situation: 'burstFromReserve',
     patches: [
       {
-        file: 'cluster/supply/wishes.ts',
+        file: 'cluster/supply/blockRequests.ts',
         search: 'const maxBlocksAtOnce = 64;',
         replace: 'const maxBlocksAtOnce = 1;',
       },
@@ -25,7 +25,7 @@ export const bursts: readonly Mutant[] = [
         replace: 'env.nowMs - justOpenedMs) < 0) return;',
       },
       {
-        file: 'cluster/supply/wishes.ts',
+        file: 'cluster/supply/blockRequests.ts',
         search: 'count - countFreeOutside(state, pool, excluded) : 0;',
         replace: 'count : 0;',
       },
@@ -37,7 +37,7 @@ export const bursts: readonly Mutant[] = [
     situation: 'burstFromDonors',
     patches: [
       {
-        file: 'cluster/exchange/asker.ts',
+        file: 'cluster/exchange/requester.ts',
         search: 'Math.min(backlogLength, fairLength);',
         replace: 'Math.min(pool.blockLength, fairLength);',
       },

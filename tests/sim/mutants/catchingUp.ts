@@ -15,10 +15,10 @@ import {
   healAndCheck,
   publish,
   setupFailed,
-} from './checkpointStage.ts';
-import { dropInputs } from './grantStage.ts';
+} from './checkpointHelpers.ts';
+import { dropInputs } from './grantHelpers.ts';
+import { cutLink, minute, nodeAt, type Simulator, wait } from './helpers.ts';
 import { guardiansOf } from './replacing.ts';
-import { cutLink, minute, nodeAt, type Simulator, wait } from './stage.ts';
 
 /** More generations than an ended member stays listed. */
 const beyondRetention = 6;

@@ -29,7 +29,7 @@ const votingMutants: readonly Mutant[] = [
     'base !== undefined',
   ),
   situationMutant(
-    'cutBeforeRuling',
+    'cutBeforeResolution',
     'checkpointHarmful',
     'a member supports a base that changes its view',
     voteFile,
@@ -45,7 +45,7 @@ const votingMutants: readonly Mutant[] = [
     '!each.supporters.has(state.member) && isAcceptable',
   ),
   situationMutant(
-    'voteKeptBack',
+    'voteWithheld',
     'checkpointUnlocked',
     'a member that has voted supports another base',
     voteFile,

@@ -8,7 +8,7 @@ import {
 } from '@hedgerow/core/internal/offline';
 import type { Cluster, SimNode } from '@hedgerow/core/testing';
 import { Random } from '@hedgerow/core/testing/chance';
-import { cutLink, minute, nodeAt, type Simulator, startCluster, wait } from './stage.ts';
+import { cutLink, minute, nodeAt, type Simulator, startCluster, wait } from './helpers.ts';
 
 /** 16 blocks, so that the programs use them up. */
 const pool = { name: 'default', prefix: '10.32.0.0/25', blockLength: 29, subnet: 'block' as const };

@@ -10,7 +10,7 @@ export const coalescingMutants: readonly Mutant[] = [
     mutant(
       'coalesceNever',
       'owners never coalesce',
-      'cluster/reducer/timetable.ts',
+      'cluster/reducer/timers.ts',
       '    coalesceHoldings(turn);\n',
       '',
     ),
@@ -59,7 +59,7 @@ export const coalescingMutants: readonly Mutant[] = [
     mutant(
       'coalesceAfterMove',
       'a queued coalescing is proposed to whatever guardians the register has by then',
-      'cluster/commit/fold.ts',
+      'cluster/commit/applyIntents.ts',
       '|| mayCoalesce(turn)',
       '|| true',
     ),
@@ -82,7 +82,7 @@ export const coalescingMutants: readonly Mutant[] = [
     mutant(
       'coalesceForgotten',
       'a register that a census returns ignores a coalescing that its owner did not know of',
-      'cluster/register/givenBack.ts',
+      'cluster/register/restored.ts',
       'asCoalesced(view, estate.member, each)',
       'each',
     ),

@@ -142,13 +142,13 @@ export const copyMutants: readonly Mutant[] = [
     mutant(
       'movedDiskLosesOffline',
       'a changed machine id voids the offline blocks',
-      'cluster/supply/offlineMarks.ts',
+      'cluster/supply/offlineRecord.ts',
       ' && !isOnlyMachineChanged(state)',
       '',
     ),
   ),
   withSituation(
-    'doubtedOnce',
+    'suspectedOnce',
     mutant(
       'suspicionForgotten',
       'a disk counts as confirmed once the evidence is gone',

@@ -1,8 +1,8 @@
 // Situations with clones, and with state directories that were moved or restored. Each returns what is wrong, or nothing.
 import type { Cluster, SimNode } from '@hedgerow/core/testing';
-import { cutOff } from './checkpointStage.ts';
-import { startContainer } from './following.ts';
-import { cutLink, minute, nodeAt, type Simulator, startCluster, tuning, wait } from './stage.ts';
+import { cutOff } from './checkpointHelpers.ts';
+import { cutLink, minute, nodeAt, type Simulator, startCluster, tuning, wait } from './helpers.ts';
+import { startContainer } from './stickyNames.ts';
 
 type Situation = (sim: Simulator) => string | undefined;
 

@@ -3,7 +3,7 @@ import type { Cluster, SimNode } from '@hedgerow/core/testing';
 import { checkCordonGuardians } from '../../../packages/node-agent/src/testing/drains/checkers.ts';
 import { managerOf } from '../../../packages/node-agent/src/testing/drains/manager.ts';
 import { drainCluster, guardianNames, holdingUses } from './draining.ts';
-import { minute, nodeAt, type Simulator, wait } from './stage.ts';
+import { minute, nodeAt, type Simulator, wait } from './helpers.ts';
 
 /** Starts a container on each node, and names the first node on which none starts. */
 function checkContainersStart(cluster: Cluster, nodes: readonly SimNode[]): string | undefined {

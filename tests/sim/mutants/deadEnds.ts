@@ -1,7 +1,7 @@
 // Situations that once had no way out, or no advice that led there. Each ends with an operator who follows the advice of `status`.
 import type { Cluster, SimNode } from '@hedgerow/core/testing';
-import { dropInputs } from './grantStage.ts';
-import { forget, minute, nodeAt, type Simulator, startCluster, wait } from './stage.ts';
+import { dropInputs } from './grantHelpers.ts';
+import { forget, minute, nodeAt, type Simulator, startCluster, wait } from './helpers.ts';
 
 /** The machines fail permanently, even if registers lose their quorum. */
 export function kill(sim: Simulator, nodes: readonly SimNode[]): void {

@@ -15,9 +15,9 @@ import {
   neverDueEntries,
   setupFailed,
   supportersOf,
-} from './checkpointStage.ts';
-import { blockReplication, playEvent } from './ruled.ts';
-import { minute, nodeAt, type Simulator, wait } from './stage.ts';
+} from './checkpointHelpers.ts';
+import { blockReplication, playEvent } from './disputeResolution.ts';
+import { minute, nodeAt, type Simulator, wait } from './helpers.ts';
 
 /** A member proposes bases with one false row of each kind, in ever higher rounds. The others make a true checkpoint. */
 function falseRows(sim: Simulator): string | undefined {
@@ -102,7 +102,7 @@ function twoInOneRound(sim: Simulator): string | undefined {
  * Two of four members have voted. The Byzantine member keeps its vote back, with which their base is decided, and
  * proposes another.
  */
-function voteKeptBack(sim: Simulator): string | undefined {
+function voteWithheld(sim: Simulator): string | undefined {
   const cluster = checkpointCluster(sim, 4, neverDueEntries);
   const [one, other, byzantine] = [nodeAt(cluster, 0), nodeAt(cluster, 1), nodeAt(cluster, 3)];
   byzantine.crash('test', false);
@@ -152,7 +152,7 @@ function earlyCut(sim: Simulator, isJoin: boolean): string | undefined {
 }
 
 /** A Byzantine member proposes a cut that has only the losing record of a dispute that an authority has resolved. */
-function cutBeforeRuling(sim: Simulator): string | undefined {
+function cutBeforeResolution(sim: Simulator): string | undefined {
   const cluster = checkpointCluster(sim, 5, neverDueEntries);
   const [byzantine, one, other] = [nodeAt(cluster, 4), nodeAt(cluster, 1), nodeAt(cluster, 2)];
   const unblockers = [one, other].map(blockReplication);
@@ -202,11 +202,11 @@ export const votingSituations = {
   wrongCutFirst,
   votesWithBothSides,
   twoInOneRound,
-  voteKeptBack,
+  voteWithheld,
   splitBesideDead,
   cutWithoutVoter: (sim: Simulator): string | undefined => earlyCut(sim, true),
   cutOfNothing: (sim: Simulator): string | undefined => earlyCut(sim, false),
-  cutBeforeRuling,
+  cutBeforeResolution,
   minorityGrows,
   oneVoterDown,
 } as const;

@@ -7,7 +7,7 @@ import {
   openBlocksKept,
 } from '../../../packages/node-agent/src/testing/drains/checkers.ts';
 import { managerOf } from '../../../packages/node-agent/src/testing/drains/manager.ts';
-import { cutLink, minute, nodeAt, privateState, type Simulator, wait } from './stage.ts';
+import { cutLink, minute, nodeAt, privateState, type Simulator, wait } from './helpers.ts';
 
 /** A settled cluster with default timers, the real run directory, and every checker. */
 export function drainCluster(

@@ -20,7 +20,7 @@ export const drains: readonly Mutant[] = [
     mutant(
       'drainKeepsSeats',
       'a draining node stays a guardian',
-      'cluster/register/wanted.ts',
+      'cluster/register/guardianChoice.ts',
       'candidates.filter(({ member }) => !isDraining(state, member))',
       'candidates',
     ),
@@ -50,7 +50,7 @@ export const drains: readonly Mutant[] = [
     mutant(
       'drainLastUnguarded',
       'the last staying node does not get the registers',
-      'cluster/register/staying.ts',
+      'cluster/register/drainGuardians.ts',
       'if (isOnlyOneStaying(state) && !keepsMinGuardians)',
       'if (false)',
     ),
@@ -80,7 +80,7 @@ export const drains: readonly Mutant[] = [
     mutant(
       'deletedKeepsReserve',
       "guardians refuse to reclaim a deleted member's reserve",
-      'cluster/guarding/othersChanges.ts',
+      'cluster/guarding/justification.ts',
       'if (isDeleted(state, owner)) return true;',
       '',
     ),
@@ -96,7 +96,7 @@ export const drains: readonly Mutant[] = [
     mutant(
       'cooldownIgnored',
       'a block in cooldown is opened',
-      'cluster/blocks/estateFor.ts',
+      'cluster/blocks/usableEstate.ts',
       'withoutUnusable, withoutSticky, withoutCooldowns]',
       'withoutUnusable, withoutSticky]',
     ),
@@ -135,7 +135,7 @@ export const drains: readonly Mutant[] = [
     mutant(
       'cordonLeavesOneGuardian',
       'a cordon of all other nodes makes the staying one the only guardian',
-      'cluster/register/staying.ts',
+      'cluster/register/drainGuardians.ts',
       ' && !keepsMinGuardians',
       '',
     ),
@@ -158,7 +158,7 @@ export const drains: readonly Mutant[] = [
     mutant(
       'cordonKeepsSilentGuardian',
       'a cordoned node that is off keeps the other from handing over its seats',
-      'cluster/register/staying.ts',
+      'cluster/register/drainGuardians.ts',
       'draining.filter(({ member }) => isAnswering(turn, member))',
       'draining',
     ),
@@ -172,7 +172,7 @@ export const drains: readonly Mutant[] = [
     mutant(
       'cordonShrinksAtRestart',
       "the restart of a cordoned node's agent leaves one guardian",
-      'cluster/register/staying.ts',
+      'cluster/register/drainGuardians.ts',
       ' || unreachableMs(turn, member) < restartGraceMs',
       '',
     ),
@@ -182,7 +182,7 @@ export const drains: readonly Mutant[] = [
     mutant(
       'cordonSeatsTainted',
       'nodes that an autoscaler removes keep a majority of the seats beside a cordoned one',
-      'cluster/register/staying.ts',
+      'cluster/register/drainGuardians.ts',
       'cordonScore(b) - cordonScore(a) ||',
       '',
     ),

@@ -9,7 +9,7 @@ import {
   type Simulator,
   startCluster,
   wait,
-} from './stage.ts';
+} from './helpers.ts';
 
 const holdDownMs = 60 * minute;
 /** Without the option, a node would keep one block open. */
@@ -172,7 +172,7 @@ function leftUnstored(sim: Simulator): string | undefined {
 }
 
 /** Containers wait on another node, and the pool has nothing left but offline blocks. */
-function keptThoughScarce(sim: Simulator): string | undefined {
+function offlineInFullPool(sim: Simulator): string | undefined {
   const { cluster, edge } = setUp(sim);
   const before = offlinePrefixes(edge).join();
   const withdrawing = new Set<string>();
@@ -194,7 +194,7 @@ function keptThoughScarce(sim: Simulator): string | undefined {
 }
 
 /** A node that had a reason to doubt its blocks does not open them at the next boot, when the reason is no longer visible. */
-function doubtedOnce(sim: Simulator): string | undefined {
+function suspectedOnce(sim: Simulator): string | undefined {
   const { cluster, edge } = setUp(sim);
   cluster.tried.add('suspect');
   reboot(edge, 1_000, { suspicion: 'the machine is another one' });
@@ -207,7 +207,7 @@ function doubtedOnce(sim: Simulator): string | undefined {
 }
 
 /** A clone was disowned, so its original may have released the offline blocks. No override brings them back. */
-function disownedWithMarks(sim: Simulator): string | undefined {
+function disownedWithOffline(sim: Simulator): string | undefined {
   const { cluster, edge } = setUp(sim);
   cluster.tried.add('clone');
   const copy = cluster.place(edge.signer, edge.disk.copy());
@@ -218,7 +218,7 @@ function disownedWithMarks(sim: Simulator): string | undefined {
 }
 
 /** A forgotten node returns within the time, and is cut off. It has learned of its seal in between. */
-function forgottenAndTold(sim: Simulator): string | undefined {
+function forgottenAndAware(sim: Simulator): string | undefined {
   const { cluster, edge } = setUp(sim);
   cluster.wronglyForgotten.add(edge.member);
   edge.neglect.isLeftOn = true;
@@ -238,7 +238,7 @@ function forgottenAndTold(sim: Simulator): string | undefined {
 }
 
 /** A copy of a running machine reaches the guardians, which refuse its start. */
-function copyWithMarks(sim: Simulator): string | undefined {
+function copyWithOffline(sim: Simulator): string | undefined {
   const { cluster, edge } = setUp(sim);
   cluster.tried.add('clone');
   loseCloneReports(edge);
@@ -292,7 +292,7 @@ function closedAndReopened(sim: Simulator, overrides?: Overrides): string | unde
 }
 
 /** A container on another node requests an address in an empty offline block. */
-function keptThoughRequested(sim: Simulator): string | undefined {
+function offlineBlockRequested(sim: Simulator): string | undefined {
   const { cluster, edge } = setUp(sim);
   const [prefix] = offlinePrefixes(edge);
   if (prefix === undefined) return 'the situation does not come about: there is no offline block';
@@ -321,12 +321,12 @@ export const offlineSituations = {
   clockBehind,
   loweredUnstored,
   leftUnstored,
-  keptThoughScarce,
-  keptThoughRequested,
-  doubtedOnce,
-  disownedWithMarks,
-  forgottenAndTold,
-  copyWithMarks,
+  offlineInFullPool,
+  offlineBlockRequested,
+  suspectedOnce,
+  disownedWithOffline,
+  forgottenAndAware,
+  copyWithOffline,
   downgraded,
   wipedOffline,
   closedAndReopened,

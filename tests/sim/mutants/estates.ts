@@ -2,7 +2,7 @@
 import { type Mutant, mutant, withSituation } from './types.ts';
 
 const holdingsFile = 'estate/holdings.ts';
-const requesterFile = 'cluster/exchange/asker.ts';
+const requesterFile = 'cluster/exchange/requester.ts';
 
 export const estates: readonly Mutant[] = [
   mutant(

@@ -40,7 +40,7 @@ export const fenceMutants: readonly Mutant[] = [
     mutant(
       'fenceUnpublished',
       'a node confirms a fence that its plugins do not have',
-      'cluster/fences/fencesDue.ts',
+      'cluster/fences/applyFences.ts',
       "turn.effects.push({ type: 'event', event: { type: 'fences' } });",
       '',
     ),
@@ -70,7 +70,7 @@ export const fenceMutants: readonly Mutant[] = [
     mutant(
       'fencedBlockCirculates',
       'waiting nodes grant each other a block that old containers hold',
-      'cluster/blocks/estateFor.ts',
+      'cluster/blocks/usableEstate.ts',
       'withoutUnusable,\n    withoutFenced,\n    withoutSticky,\n    withoutCooldowns,\n  ]',
       'withoutUnusable, withoutSticky, withoutCooldowns]',
     ),
@@ -86,7 +86,7 @@ export const fenceMutants: readonly Mutant[] = [
     ),
   ),
   withSituation(
-    'undoneApart',
+    'undoInPartition',
     mutant(
       'undoUnknownToOperator',
       'an undo does not wait until the operators know of it',

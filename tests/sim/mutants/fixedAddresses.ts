@@ -1,7 +1,7 @@
 // Situations for fixed addresses on nodes that choose and pin their offline blocks. Each says what is wrong, or nothing.
 import type { Cluster, SimNode } from '@hedgerow/core/testing';
 import { claimsRunDir } from '../../../packages/node-agent/src/testing/claimsRunDir.ts';
-import { cutLink, minute, nodeAt, type Simulator, startCluster, tuning, wait } from './stage.ts';
+import { cutLink, minute, nodeAt, type Simulator, startCluster, tuning, wait } from './helpers.ts';
 
 const staticBlock = '10.96.15.0/26';
 const ordinaryBlock = '10.96.13.64/26';

@@ -29,7 +29,7 @@ export const floorMutants: readonly Mutant[] = [
     mutant(
       'noFloorAtTakeBack',
       'a grant below the floor of a departed recipient is taken back',
-      'cluster/recovery/endGrants.ts',
+      'cluster/recovery/settleGrants.ts',
       '  return isBelowFloor(sealedRegister, donor, entry);',
       '  return false;',
     ),
@@ -39,7 +39,7 @@ export const floorMutants: readonly Mutant[] = [
     mutant(
       'noCensusOfRetired',
       'a census cannot name a retired member to which a grant is owed',
-      'cluster/census/mayTake.ts',
+      'cluster/census/conditions.ts',
       'isRetired(env.replica, owner) && hasLeftovers(turn, owner)',
       'false',
     ),

@@ -9,7 +9,7 @@ import {
   startCluster,
   tuning,
   wait,
-} from './stage.ts';
+} from './helpers.ts';
 
 /** Only the operator's node cannot reach a member. That member is not forgotten, and keeps running. */
 export function cutFromOperator(sim: Simulator): string | undefined {
@@ -55,7 +55,7 @@ export function cutFromHeir(sim: Simulator): string | undefined {
 }
 
 /** A hold-down continues when the member that inherited it is forgotten with --now. */
-export function nowAtBoth(sim: Simulator): string | undefined {
+export function heirForgottenNow(sim: Simulator): string | undefined {
   const cluster = startCluster(sim, 6, 8);
   const [heir, dead] = [nodeAt(cluster, 4), nodeAt(cluster, 2)];
   sim.bury(dead, 'die');

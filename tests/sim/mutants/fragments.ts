@@ -1,7 +1,6 @@
 // Situations in which an owner has a fragmented prefix to coalesce. Each returns what is wrong, or nothing.
 import { signRecord } from '@hedgerow/core/entries';
 import type { Cluster, SimNode } from '@hedgerow/core/testing';
-import { guardiansOf, kill } from './replacing.ts';
 import {
   cutLink,
   forget,
@@ -11,7 +10,8 @@ import {
   startCluster,
   tuning,
   wait,
-} from './stage.ts';
+} from './helpers.ts';
+import { guardiansOf, kill } from './replacing.ts';
 
 const setupFailed = 'the situation does not come about';
 

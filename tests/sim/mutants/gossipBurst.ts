@@ -1,6 +1,6 @@
 // Gossip under load. The situation returns what is wrong, or nothing.
 import type { Cluster, Parcel, SimNode } from '@hedgerow/core/testing';
-import { minute, nodeAt, type Simulator, wait } from './stage.ts';
+import { minute, nodeAt, type Simulator, wait } from './helpers.ts';
 
 const size = 16;
 

@@ -21,7 +21,7 @@ export const growthMutants: readonly Mutant[] = [
   mutant(
     'growOwnsAll',
     'a growth gives the whole wider prefix a new owner',
-    'entries/addition.ts',
+    'entries/poolAddition.ts',
     'subtract(prefixOf(pool.prefix), [prefixOf(grows)])',
     'subtract(prefixOf(pool.prefix), [])',
   ),
@@ -39,4 +39,4 @@ export const growthMutants: readonly Mutant[] = [
     'router === undefined ? pool :',
     'router !== undefined ? pool :',
   ),
-].map((each) => withSituation('grownApart', each));
+].map((each) => withSituation('poolGrownInPartition', each));

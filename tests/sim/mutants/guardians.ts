@@ -1,7 +1,7 @@
 // Breakages of the change of guardians: Stop, seed, and what is no end.
 import { type Mutant, mutant, withSituation } from './types.ts';
 
-const handlerFile = 'register/judge.ts';
+const handlerFile = 'register/handleRequest.ts';
 const decideFromFile = 'register/decideFrom.ts';
 
 export const guardians: readonly Mutant[] = [
@@ -105,7 +105,7 @@ export const guardians: readonly Mutant[] = [
     mutant(
       'replaceLate',
       'an owner replaces a dead guardian only after the reclaim delay',
-      'cluster/register/lost.ts',
+      'cluster/register/lostGuardians.ts',
       'return members.filter((member) => isUnreachable(turn, member));',
       'return [];',
     ),
@@ -115,7 +115,7 @@ export const guardians: readonly Mutant[] = [
     mutant(
       'deadOwnerWaits',
       "a dead owner's guardians replace one of their own only after the reclaim delay",
-      'cluster/recovery/watchKept.ts',
+      'cluster/recovery/checkGuarded.ts',
       '  scheduleSubstitution(turn, owner);',
       '',
     ),
@@ -125,7 +125,7 @@ export const guardians: readonly Mutant[] = [
     mutant(
       'noVoteForSubstitute',
       'guardians vote for a replacement only after the reclaim delay',
-      'cluster/guarding/othersChanges.ts',
+      'cluster/guarding/justification.ts',
       '||\n    isSubstitution(turn, set, next)',
       '',
     ),
@@ -145,7 +145,7 @@ export const guardians: readonly Mutant[] = [
     mutant(
       'drawFlapping',
       'a member whose link flaps becomes a guardian again each time',
-      'cluster/register/lost.ts',
+      'cluster/register/lostGuardians.ts',
       'isRepeated: replaced.has(member)',
       'isRepeated: false',
     ),
@@ -155,7 +155,7 @@ export const guardians: readonly Mutant[] = [
     mutant(
       'moveWithoutQuorum',
       'an owner without a quorum starts to replace the guardians that it cannot reach',
-      'cluster/register/lost.ts',
+      'cluster/register/lostGuardians.ts',
       'if (stable.length < quorumOf(set)) return [];',
       '',
     ),

@@ -1,10 +1,10 @@
 // Situations for the handover of a VM's address, with the files and the code of the plugin. Each says what is wrong, or nothing.
 import type { Checker, Cluster, SimNode } from '@hedgerow/core/testing';
-import { equivocate } from '../../../packages/core/src/testing/events/malice.ts';
+import { equivocate } from '../../../packages/core/src/testing/events/byzantine.ts';
 import { syncStickyNames } from '../../../packages/core/src/testing/machine/names.ts';
 import { claimsRunDir } from '../../../packages/node-agent/src/testing/claimsRunDir.ts';
-import { startContainer } from './following.ts';
-import { cutLink, forget, minute, nodeAt, privateState, type Simulator, wait } from './stage.ts';
+import { cutLink, forget, minute, nodeAt, privateState, type Simulator, wait } from './helpers.ts';
+import { startContainer } from './stickyNames.ts';
 
 const vm = 'virt-launcher-db';
 const lan = {

@@ -3,7 +3,7 @@ import type { Situation } from './situations.ts';
 import { type Mutant, mutant, withSituation } from './types.ts';
 
 const [holder, target] = ['cluster/handover/holder.ts', 'cluster/handover/target.ts'];
-const [earmarksFile, recovery] = ['estate/promises.ts', 'estate/recovery.ts'];
+const [earmarksFile, recovery] = ['estate/earmarks.ts', 'estate/recovery.ts'];
 const lookupFile = 'cluster/names/vmLookup.ts';
 
 const situationMutant = (situation: Situation, ...parts: Parameters<typeof mutant>): Mutant =>
@@ -158,7 +158,7 @@ export const handover: readonly Mutant[] = [
     'targetStalls',
     'borrowedTakenForStray',
     'a borrowed block that is in use counts as lost',
-    'cluster/handover/due.ts',
+    'cluster/handover/schedule.ts',
     "if (input.type === 'published') onWithdrawalFailed(turn, input);",
     '',
   ),

@@ -1,7 +1,7 @@
 // The hold-down of a forgotten member's blocks when its heirs die too. Each situation returns what is wrong, or nothing.
 import type { Cluster, SimNode } from '@hedgerow/core/testing';
+import { forget, minute, nodeAt, type Simulator, startCluster, tuning, wait } from './helpers.ts';
 import { guardiansOf, kill } from './replacing.ts';
-import { forget, minute, nodeAt, type Simulator, startCluster, tuning, wait } from './stage.ts';
 
 const forgetRestMs = 20 * minute;
 

@@ -29,7 +29,7 @@ export const inheritanceMutants: readonly Mutant[] = [
     mutant(
       'holdDownNotPassedOn',
       'new guardians of a dead owner do not learn the remaining hold-down',
-      'cluster/recovery/watchKept.ts',
+      'cluster/recovery/checkGuarded.ts',
       'if (!hasDeparted) forwardHoldDown(turn, owner);',
       '',
     ),
@@ -39,7 +39,7 @@ export const inheritanceMutants: readonly Mutant[] = [
     mutant(
       'holdDownUnknownIsOver',
       'a hold-down without a report counts as over',
-      'cluster/blocks/rests.ts',
+      'cluster/blocks/holdDowns.ts',
       'return Number.POSITIVE_INFINITY;',
       'return 0;',
     ),

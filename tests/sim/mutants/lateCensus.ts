@@ -1,6 +1,6 @@
 // A situation in which a census takes space whose grant is published, and still in a sealed register's outbox.
-import { dropInputs, estateOf, setupFailed } from './grantStage.ts';
-import { forget, minute, nodeAt, type Simulator, startCluster, wait } from './stage.ts';
+import { dropInputs, estateOf, setupFailed } from './grantHelpers.ts';
+import { forget, minute, nodeAt, type Simulator, startCluster, wait } from './helpers.ts';
 
 /** The heir of a forgotten member dies before it accepts anything, and is force-forgotten. The guardians are slow to drop its grants. */
 export function censusBeforeDrop(sim: Simulator): string | undefined {

@@ -11,8 +11,8 @@ import {
   grantBlock,
   pickGrantNodes,
   setupFailed,
-} from './grantStage.ts';
-import { forget, minute, nodeAt, type Simulator, tuning, wait } from './stage.ts';
+} from './grantHelpers.ts';
+import { forget, minute, nodeAt, type Simulator, tuning, wait } from './helpers.ts';
 
 /** A settled cluster with the checkers of these invariants. That of S2 would object to the alarm about the late grant. */
 function setUp({ allCheckers, Cluster }: Simulator, invariants: readonly string[]): Cluster {

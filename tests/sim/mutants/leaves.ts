@@ -1,8 +1,8 @@
 // Situations in which a leave once waited without end, and without saying what would end it.
 import type { Cluster, SimNode } from '@hedgerow/core/testing';
 import { checkAfterAdvice, kill } from './deadEnds.ts';
-import { estateOf, setupFailed } from './grantStage.ts';
-import { forget, minute, nodeAt, type Simulator, startCluster, wait } from './stage.ts';
+import { estateOf, setupFailed } from './grantHelpers.ts';
+import { forget, minute, nodeAt, type Simulator, startCluster, wait } from './helpers.ts';
 
 /** Tells a node to leave. Its machine is switched off once it has left. */
 export function leave(node: SimNode): void {

@@ -1,7 +1,7 @@
 // Mutants that an exemption wider than its documented limit would hide.
 import { type Mutant, mutant, withSituation } from './types.ts';
 
-const takeFile = 'cluster/checkpoints/take.ts';
+const takeFile = 'cluster/checkpoints/adopt.ts';
 
 export const limits: readonly Mutant[] = [
   withSituation(
@@ -9,7 +9,7 @@ export const limits: readonly Mutant[] = [
     mutant(
       'answerIgnored',
       'an heir releases a block that answered its probe',
-      'cluster/blocks/rests.ts',
+      'cluster/blocks/holdDowns.ts',
       'subtract(prefixOf(prefix), liveBlocks)',
       'subtract(prefixOf(prefix), [])',
     ),
@@ -19,7 +19,7 @@ export const limits: readonly Mutant[] = [
     mutant(
       'holdDownShort',
       'a hold-down ends 10% early',
-      'cluster/blocks/rests.ts',
+      'cluster/blocks/holdDowns.ts',
       'Math.min(\n      state.tuning.forgetRestMs,',
       'Math.min(0.9 * state.tuning.forgetRestMs,',
     ),
@@ -49,9 +49,9 @@ export const limits: readonly Mutant[] = [
     says: 'a guardian that reaches few of its peers does not vote for a reclaim',
     situation: 'reclaimAmongFew',
     patches: [
-      { file: 'cluster/guarding/othersChanges.ts', search: '  silentMs,', replace: '  isSilent,' },
+      { file: 'cluster/guarding/justification.ts', search: '  silentMs,', replace: '  isSilent,' },
       {
-        file: 'cluster/guarding/othersChanges.ts',
+        file: 'cluster/guarding/justification.ts',
         search: 'silentMs(turn, owner) >= state.tuning.reclaimMs',
         replace: 'isSilent(turn, owner)',
       },
@@ -72,11 +72,11 @@ export const limits: readonly Mutant[] = [
     ),
   ),
   withSituation(
-    'reserveBesideKept',
+    'reserveBesideSticky',
     mutant(
       'keptHidesReserve',
       'one kept address makes all reserve unavailable',
-      'cluster/blocks/estateFor.ts',
+      'cluster/blocks/usableEstate.ts',
       'return [...(names?.kept.values() ?? [])]',
       'return (names?.kept.size ? reserve : [])',
     ),

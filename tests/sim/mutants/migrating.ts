@@ -2,7 +2,7 @@
 import type { Cluster, SimNode } from '@hedgerow/core/testing';
 import { prefixOf } from '../../../packages/core/src/address/index.ts';
 import type { FenceStep } from '../../../packages/core/src/fence/index.ts';
-import { cutLink, minute, nodeAt, type Simulator, tuning, wait } from './stage.ts';
+import { cutLink, minute, nodeAt, type Simulator, tuning, wait } from './helpers.ts';
 
 const actionCodes = { import: 0, startOld: 3, undo: 6, begin: 7, end: 8 };
 
@@ -111,7 +111,7 @@ function endOvertakes(sim: Simulator): string | undefined {
 }
 
 /** An undo and the end are typed on the two sides of a partition. */
-function undoneApart(sim: Simulator): string | undefined {
+function undoInPartition(sim: Simulator): string | undefined {
   const { cluster, play } = setUp(sim, 2, false);
   play('import', 0);
   play('import', 1);
@@ -160,7 +160,7 @@ export const migrationSituations = {
   heldAfterEnd,
   onlyFencedLeft,
   endOvertakes,
-  undoneApart,
+  undoInPartition,
   undone,
   oldJoiner,
   fencedInUse,

@@ -2,8 +2,8 @@
 import type { Situation } from './situations.ts';
 import { type Mutant, mutant, withSituation } from './types.ts';
 
-const [scheduleFile, ownNamesFile] = ['cluster/names/due.ts', 'cluster/names/due.ts'];
-const [replicateFile, tableFile] = ['cluster/names/spread.ts', 'cluster/names/table.ts'];
+const [scheduleFile, ownNamesFile] = ['cluster/names/schedule.ts', 'cluster/names/schedule.ts'];
+const [replicateFile, tableFile] = ['cluster/names/replicate.ts', 'cluster/names/table.ts'];
 
 const situationMutant = (situation: Situation, ...parts: Parameters<typeof mutant>): Mutant =>
   withSituation(situation, mutant(...parts));
@@ -21,12 +21,12 @@ export const names: readonly Mutant[] = [
     'movesAround',
     'nameCoolsDown',
     'an address cools down before it follows its name',
-    'cluster/blocks/shut.ts',
+    'cluster/blocks/close.ts',
     "cause === 'moved' ?",
     'false ?',
   ),
   situationMutant(
-    'movesInCrowd',
+    'movesInLargeCluster',
     'nameNotForwarded',
     'names are not forwarded in a large cluster',
     replicateFile,
@@ -61,12 +61,12 @@ export const names: readonly Mutant[] = [
     'holderForgotten',
     'nameReserveOpened',
     'a kept address in the reserve counts as free space',
-    'cluster/blocks/estateFor.ts',
+    'cluster/blocks/usableEstate.ts',
     'containing(reserve, pool, address)',
     'false',
   ),
   situationMutant(
-    'keptUntilFull',
+    'stickyUntilFull',
     'nameNeverYields',
     'a kept address is withheld from a full pool',
     'cluster/names/awaited.ts',
@@ -77,12 +77,12 @@ export const names: readonly Mutant[] = [
     'lastResortAwaited',
     'fullBeforeLastResort',
     'a survey ends the wait while a kept address is being fetched',
-    'cluster/supply/search.ts',
+    'cluster/supply/survey.ts',
     '.filter(({ isLastResort }) => isLastResort)',
     '.filter(() => false)',
   ),
   situationMutant(
-    'keptDuringCooldown',
+    'stickyDuringCooldown',
     'lastResortInCooldown',
     'a kept address is fetched while a free one is in cooldown',
     'cluster/names/awaited.ts',
@@ -90,7 +90,7 @@ export const names: readonly Mutant[] = [
     '!isDue',
   ),
   situationMutant(
-    'keptAfterCooldown',
+    'stickyAfterCooldown',
     'cooldownNeverEnds',
     'a kept address is withheld although no block is in cooldown',
     'cluster/names/awaited.ts',
@@ -125,7 +125,7 @@ export const names: readonly Mutant[] = [
     'openBehindOffline',
     'offlineCalledInUse',
     'a donor refuses an offline block as if it might grant it soon',
-    'cluster/exchange/certain.ts',
+    'cluster/exchange/specificBlock.ts',
     'isOfflineBlock(turn.state, pool.name, block)',
     'false',
   ),
@@ -149,7 +149,7 @@ export const names: readonly Mutant[] = [
     'movesOnRelease',
     'keptNotPromised',
     'a kept block is granted only on a second request',
-    'cluster/exchange/certain.ts',
+    'cluster/exchange/specificBlock.ts',
     "if (block?.phase === 'open') return { shouldClose: true };",
     '',
   ),

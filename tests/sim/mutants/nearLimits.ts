@@ -8,9 +8,7 @@ import {
   cutOff,
   healAndCheck,
   setupFailed,
-} from './checkpointStage.ts';
-import { startContainer, stopContainers } from './following.ts';
-import { kill } from './replacing.ts';
+} from './checkpointHelpers.ts';
 import {
   cutLink,
   forget,
@@ -20,7 +18,9 @@ import {
   startCluster,
   tuning,
   wait,
-} from './stage.ts';
+} from './helpers.ts';
+import { kill } from './replacing.ts';
+import { startContainer, stopContainers } from './stickyNames.ts';
 
 /**
  * A pool is disabled through a forgotten member after the cut that retires it. One node learns of that: during the vote, in which
@@ -120,7 +120,7 @@ function copyStaysOff(sim: Simulator): string | undefined {
 }
 
 /** One address is kept for a name. L2 still expects the remaining reserve to be available. */
-function reserveBesideKept(sim: Simulator): string | undefined {
+function reserveBesideSticky(sim: Simulator): string | undefined {
   const lan = { name: 'default', prefix: '10.32.0.0/26', blockLength: 32, subnet: 'pool' } as const;
   const pools = [{ ...lan, stickyMs: 60 * minute }];
   const lowWatermarks = { ...tuning, lowFree: 1, highFree: 1 };
@@ -141,5 +141,5 @@ export const nearLimits = {
   reclaimAmongFew,
   copyOfCutOff,
   copyStaysOff,
-  reserveBesideKept,
+  reserveBesideSticky,
 } as const;

@@ -2,7 +2,7 @@
 import type { Situation } from './situations.ts';
 import { type Mutant, mutant, withSituation } from './types.ts';
 
-const recordFile = 'cluster/supply/offlineMarks.ts';
+const recordFile = 'cluster/supply/offlineRecord.ts';
 const useFile = 'cluster/supply/offlineUse.ts';
 
 const situationMutant = (situation: Situation, ...parts: Parameters<typeof mutant>): Mutant =>
@@ -92,23 +92,23 @@ export const offline: readonly Mutant[] = [
   {
     name: 'offlineClosedForOthers',
     says: 'an empty offline block is closed for a starved node',
-    situation: 'keptThoughScarce',
+    situation: 'offlineInFullPool',
     // A waiting node names the block that it wants, so the offer and the closing must both allow it.
     patches: [
       {
-        file: 'cluster/blocks/shut.ts',
+        file: 'cluster/blocks/close.ts',
         search: '!isOfflineBlock(turn.state, pool, prefix) && ',
         replace: '',
       },
       {
-        file: 'cluster/exchange/stock.ts',
+        file: 'cluster/exchange/surveyAnswer.ts',
         search: ' || isOfflineBlock(turn.state, pool, prefix)',
         replace: '',
       },
     ],
   },
   situationMutant(
-    'keptThoughScarce',
+    'offlineInFullPool',
     'offlineWithdrawn',
     'an offline block is withdrawn when it stays empty',
     'cluster/supply/watermarks.ts',
@@ -118,23 +118,23 @@ export const offline: readonly Mutant[] = [
   {
     name: 'offlineClosedOnRequest',
     says: 'an empty offline block is closed when another node requests an address in it',
-    situation: 'keptThoughRequested',
+    situation: 'offlineBlockRequested',
     // Either check alone keeps the block open.
     patches: [
       {
-        file: 'cluster/blocks/shut.ts',
+        file: 'cluster/blocks/close.ts',
         search: 'if (isOpen && isOfflineBlock(state, pool, prefix)) return [];',
         replace: '',
       },
       {
-        file: 'cluster/exchange/certain.ts',
+        file: 'cluster/exchange/specificBlock.ts',
         search: 'if (isOfflineBlock(turn.state, pool.name, block))',
         replace: 'if (false)',
       },
     ],
   },
   situationMutant(
-    'disownedWithMarks',
+    'disownedWithOffline',
     'offlineDoubtForgotten',
     'a quarantine leaves the confirmation on disk',
     recordFile,
@@ -142,7 +142,7 @@ export const offline: readonly Mutant[] = [
     'stored',
   ),
   situationMutant(
-    'copyWithMarks',
+    'copyWithOffline',
     'offlineBesideQuorum',
     'a start that its guardians refuse uses its offline blocks',
     useFile,

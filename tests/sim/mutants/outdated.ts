@@ -1,5 +1,5 @@
 // Situations in which a node acts on outdated knowledge for a moment that random runs seldom hit.
-import { cutLink, minute, nodeAt, type Simulator, startCluster, tuning, wait } from './stage.ts';
+import { cutLink, minute, nodeAt, type Simulator, startCluster, tuning, wait } from './helpers.ts';
 
 /** Containers took addresses after the last count, so blocks look empty when they are due to be withdrawn. */
 function countOutdated(sim: Simulator): string | undefined {

@@ -2,7 +2,7 @@
 import { isRetired } from '@hedgerow/core/internal/checkpoint';
 import { remediesOf } from '@hedgerow/core/internal/recovery';
 import type { Cluster, SimNode } from '@hedgerow/core/testing';
-import { advanceGenerations, checkpointCluster } from './checkpointStage.ts';
+import { advanceGenerations, checkpointCluster } from './checkpointHelpers.ts';
 import {
   checkSingleHolder,
   dropInputs,
@@ -11,8 +11,8 @@ import {
   grantBlock,
   pickGrantNodes,
   setupFailed,
-} from './grantStage.ts';
-import { forget, minute, nodeAt, type Simulator, wait } from './stage.ts';
+} from './grantHelpers.ts';
+import { forget, minute, nodeAt, type Simulator, wait } from './helpers.ts';
 
 /** What became of the block before its recipient was retired. */
 type GrantOutcome = 'unaccepted' | 'inherited';

@@ -1,6 +1,6 @@
 // Situations for pinned blocks. Each says what is wrong, or nothing.
 import type { Cluster, ClusterOptions, SimNode } from '@hedgerow/core/testing';
-import { cutLink, minute, nodeAt, type Simulator, startCluster, wait } from './stage.ts';
+import { cutLink, minute, nodeAt, type Simulator, startCluster, wait } from './helpers.ts';
 
 const yearMs = 365 * 86_400_000;
 const tuning = {
@@ -199,7 +199,7 @@ function pinsEndedLater(sim: Simulator): string | undefined {
 }
 
 /** A node pins nothing while a member is cut off, because a census may leave that member as the heir. */
-function pinnedWhileApart(sim: Simulator): string | undefined {
+function pinnedInPartition(sim: Simulator): string | undefined {
   const { cluster, edge } = setUp(sim, 3);
   const isolated = nodeAt(cluster, 0);
   for (const other of cluster.nodes) if (other !== isolated) cutLink(cluster, isolated, other);
@@ -280,6 +280,6 @@ export const pinSituations = {
   pinnedThroughCensus,
   pinnedAndRetired,
   pinsEndedLater,
-  pinnedWhileApart,
+  pinnedInPartition,
   pinnedBesideOlder,
 };

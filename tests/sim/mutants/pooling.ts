@@ -1,12 +1,12 @@
 // Situations for mutants around pools that authorities add, change and grow.
 import type { Properties } from '@hedgerow/core/pool';
 import type { SimNode } from '@hedgerow/core/testing';
-import { cutLink, minute, nodeAt, type Simulator, startCluster, wait } from './stage.ts';
+import { cutLink, minute, nodeAt, type Simulator, startCluster, wait } from './helpers.ts';
 
 const spare = { name: 'spare', prefix: '10.96.0.0/22', blockLength: 26, subnet: 'pool' } as const;
 
 /** Two pools with the same addresses are wanted on the two sides of a partition: one of them is added. */
-export function wantedApart(sim: Simulator): string | undefined {
+export function poolsAddedInPartition(sim: Simulator): string | undefined {
   const cluster = startCluster(sim, 3, 5, { spare });
   const minority = [nodeAt(cluster, 3), nodeAt(cluster, 4)] as const;
   for (const one of minority) {
@@ -65,7 +65,7 @@ const spareSpace = { name: 'spare', prefix: '10.96.0.0/23', ...layout };
  * On the two sides of a partition: a growth, and a pool in the addresses that it takes. After that, a growth that is based on the
  * first prefix, and one that would swallow another pool. Only the first one is carried out, and containers fill the pool.
  */
-export function grownApart(sim: Simulator): string | undefined {
+export function poolGrownInPartition(sim: Simulator): string | undefined {
   const cluster = startCluster(sim, 3, 5, { pools: [pool], spare: spareSpace });
   const minority = [nodeAt(cluster, 3), nodeAt(cluster, 4)];
   for (const one of minority) {

@@ -4,8 +4,8 @@ import {
   probedBlocksStayHeld,
   probedHoldDownMs,
 } from '../../../packages/node-agent/src/testing/probes.ts';
-import { setupFailed } from './grantStage.ts';
-import { minute, type Simulator, tuning } from './stage.ts';
+import { setupFailed } from './grantHelpers.ts';
+import { minute, type Simulator, tuning } from './helpers.ts';
 
 /** Returns what is wrong, or nothing. */
 export function probeAnswered({ simulate, action }: Simulator): string | undefined {

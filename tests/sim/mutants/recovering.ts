@@ -2,15 +2,15 @@
 import { type Mutant, mutant, withSituation } from './types.ts';
 
 const recoveryFile = 'estate/recovery.ts';
-const sealVetoFile = 'cluster/guarding/endsHeard.ts';
-const settleGrantsFile = 'cluster/recovery/endGrants.ts';
+const sealVetoFile = 'cluster/guarding/sealVeto.ts';
+const settleGrantsFile = 'cluster/recovery/settleGrants.ts';
 const adoptFile = 'cluster/register/adopt.ts';
 
 export const recoveryMutants: readonly Mutant[] = [
   mutant(
     'reclaimAtOnce',
     "an owner's reserve is reclaimed before the reclaim delay",
-    'cluster/members/heard.ts',
+    'cluster/members/reachability.ts',
     'return silentMs(turn, member) >= turn.state.tuning.reclaimMs && reachesHalfOfPeers(turn, member);',
     'return reachesHalfOfPeers(turn, member);',
   ),
@@ -41,12 +41,12 @@ export const recoveryMutants: readonly Mutant[] = [
   mutant(
     'heirDropsFirst',
     "an heir removes space from the dead member's register before accepting it",
-    'cluster/recovery/ours.ts',
+    'cluster/recovery/ownTransfers.ts',
     "  if (waitReason !== undefined && (accepted.length === 0 || !isDone)) {\n    return { kind: 'wait', reason: waitReason };\n  }\n  return { kind: 'write', changes: [{ kind: 'acknowledged', to: member, counter }] };",
     "  const last = isDone && waitReason === undefined ? counter : (entries.at(-1)?.counter ?? 0);\n  return { kind: 'write', changes: [{ kind: 'acknowledged', to: member, counter: last }] };",
   ),
   withSituation(
-    'acceptedThenGone',
+    'acceptedThenDeparted',
     mutant(
       'takeBackAccepted',
       'a donor takes back a grant that a forgotten member had accepted',
@@ -63,7 +63,7 @@ export const recoveryMutants: readonly Mutant[] = [
     'return record.writers.includes(donorOf(record).member) || (needsCertificate(record.kind) && record.writers.length > 0);',
   ),
   withSituation(
-    'blocksRest',
+    'blocksHeldDown',
     mutant(
       'noRest',
       'open blocks of a forgotten member skip the hold-down',
@@ -73,7 +73,7 @@ export const recoveryMutants: readonly Mutant[] = [
     ),
   ),
   withSituation(
-    'nowAtBoth',
+    'heirForgottenNow',
     mutant(
       'nowWaivesAll',
       'forget --now also lifts hold-downs that the forgotten member had inherited',
@@ -97,7 +97,7 @@ export const recoveryMutants: readonly Mutant[] = [
     mutant(
       'heardByHeirOnly',
       'guardians in contact with a forgotten member do not report it',
-      'cluster/guarding/stillHeard.ts',
+      'cluster/guarding/departedContact.ts',
       "      if (!registers.isGone(to)) send(turn, to, { type: 'stillHeard', owner });",
       '',
     ),
@@ -105,7 +105,7 @@ export const recoveryMutants: readonly Mutant[] = [
   mutant(
     'restEndsAtOnce',
     'a hold-down ends immediately',
-    'cluster/blocks/rests.ts',
+    'cluster/blocks/holdDowns.ts',
     'Math.max(holdDownMs, minHoldDownMs(state))',
     '0',
   ),
@@ -114,7 +114,7 @@ export const recoveryMutants: readonly Mutant[] = [
     mutant(
       'keepWhatWasTaken',
       'an owner keeps blocks open after it reads that others own them',
-      'cluster/blocks/letGo.ts',
+      'cluster/blocks/unowned.ts',
       'if (turn.state.isLeaving && !hasBlocks(turn.state)) return;',
       'return;',
     ),
@@ -148,7 +148,7 @@ export const recoveryMutants: readonly Mutant[] = [
     ),
   ),
   withSituation(
-    'copyBeside',
+    'copyBesideOriginal',
     mutant(
       'believeNewStart',
       'guardians accept a new start of an owner whose old process was just in contact',
@@ -158,7 +158,7 @@ export const recoveryMutants: readonly Mutant[] = [
     ),
   ),
   withSituation(
-    'twoWentBack',
+    'twoGuardiansRolledBack',
     mutant(
       'neverAbstains',
       'a guardian that knows that it was rolled back keeps voting',
@@ -172,7 +172,7 @@ export const recoveryMutants: readonly Mutant[] = [
     mutant(
       'takeBackAfterCensus',
       'guardians take back a grant to a force-forgotten member after a census has taken its space',
-      'cluster/recovery/endGrants.ts',
+      'cluster/recovery/settleGrants.ts',
       'const isInSet = ensureInReplica(turn, attachVotes(entry.record));',
       `const isInSet = ensureInReplica(turn, attachVotes(entry.record));
       const { body } = entry.record;

@@ -1,7 +1,7 @@
 // Breakages of a register: what a guardian promises, accepts and keeps, and what a proposer takes for decided.
 import { type Mutant, mutant } from './types.ts';
 
-const handlerFile = 'register/judge.ts';
+const handlerFile = 'register/handleRequest.ts';
 const proposerFile = 'register/proposer.ts';
 const promisesFile = 'register/promises.ts';
 const decideFromFile = 'register/decideFrom.ts';

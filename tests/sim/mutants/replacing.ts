@@ -1,6 +1,6 @@
 // Situations in which guardians die or flap faster than the reclaim delay. Each returns what is wrong, or nothing.
 import type { Cluster, SimNode } from '@hedgerow/core/testing';
-import { cutLink, minute, nodeAt, type Simulator, startCluster, tuning, wait } from './stage.ts';
+import { cutLink, minute, nodeAt, type Simulator, startCluster, tuning, wait } from './helpers.ts';
 
 /** The present guardians of a node. */
 export function guardiansOf({ cluster, member }: SimNode): readonly SimNode[] {

@@ -2,7 +2,7 @@
 import { featureLevel } from '@hedgerow/core/internal/levels';
 import type { Pool } from '@hedgerow/core/pool';
 import type { Cluster, ClusterOptions, SimNode } from '@hedgerow/core/testing';
-import { cutLink, minute, nodeAt, privateState, type Simulator, wait } from './stage.ts';
+import { cutLink, minute, nodeAt, privateState, type Simulator, wait } from './helpers.ts';
 
 const lan = { name: 'default', prefix: '10.0.0.0/24', subnet: 'pool', blockLength: 32 } as const;
 const withStatic: Pool = { ...lan, range: ['10.0.0.200-10.0.0.250'], static: ['10.0.0.184/29'] };
@@ -140,7 +140,7 @@ const founderOff =
   };
 
 /** Only the requester cannot reach the owner. The other guardians can, and take nothing. */
-function ownerOnlyApart(sim: Simulator): string | undefined {
+function requesterCutFromOwner(sim: Simulator): string | undefined {
   const cluster = setUp(sim, 3, withStatic);
   cluster.healedAtMs = cluster.nowMs;
   cutLink(cluster, nodeAt(cluster, 0), nodeAt(cluster, 1));
@@ -170,7 +170,7 @@ export const requestSituations = {
   usedThenFree,
   keptBack,
   founderOff: founderOff(3),
-  founderOffInCrowd: founderOff(16),
-  ownerOnlyApart,
+  founderOffInLargeCluster: founderOff(16),
+  requesterCutFromOwner,
   guardianOutdated,
 } as const;

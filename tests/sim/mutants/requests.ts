@@ -2,8 +2,8 @@
 import { type Mutant, mutant, withSituation } from './types.ts';
 
 const donorFile = 'cluster/exchange/donor.ts';
-const specificBlockFile = 'cluster/exchange/certain.ts';
-const voterFile = 'cluster/guarding/othersChanges.ts';
+const specificBlockFile = 'cluster/exchange/specificBlock.ts';
+const voterFile = 'cluster/guarding/justification.ts';
 
 export const requests: readonly Mutant[] = [
   withSituation(
@@ -61,7 +61,7 @@ export const requests: readonly Mutant[] = [
     mutant(
       'ownerNotProbed',
       'guardians wait until the connection to an owner without power ends',
-      'cluster/members/heard.ts',
+      'cluster/members/reachability.ts',
       "? 'probing' : 'absent';",
       "? 'probing' : 'probing';",
     ),
@@ -77,7 +77,7 @@ export const requests: readonly Mutant[] = [
     ),
   ),
   withSituation(
-    'ownerOnlyApart',
+    'requesterCutFromOwner',
     mutant(
       'blockTakenFromReachable',
       'a guardian votes to reclaim a block from an owner that answers it',

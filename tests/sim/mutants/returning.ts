@@ -1,6 +1,6 @@
 // Situations for mutants around what a machine finds that starts again: its disk, its run directory, and others who know more.
 import type { SimNode } from '@hedgerow/core/testing';
-import { cutLink, forget, minute, nodeAt, type Simulator, startCluster, wait } from './stage.ts';
+import { cutLink, forget, minute, nodeAt, type Simulator, startCluster, wait } from './helpers.ts';
 
 /** Goes back to the state of so many writes ago, and starts. */
 function rollBackAndStart(node: SimNode, writes: number): void {
@@ -39,7 +39,7 @@ export function unknownStart(sim: Simulator): string | undefined {
 }
 
 /** Two members, each of which keeps its own register: one goes back to before it gave, and the other tells it so. */
-export function selfKeptWentBack(sim: Simulator): string | undefined {
+export function unguardedRollback(sim: Simulator): string | undefined {
   const cluster = startCluster(sim, 5, 2);
   cluster.tried.add('rollback');
   const [node] = cluster.nodes as [SimNode];
@@ -57,7 +57,7 @@ export function selfKeptWentBack(sim: Simulator): string | undefined {
 }
 
 /** A node is forgotten while its agent is down. It starts cut off, and learns of that from its own set. */
-export function endedStart(sim: Simulator): string | undefined {
+export function startAfterForget(sim: Simulator): string | undefined {
   const cluster = startCluster(sim, 5, 6);
   const victim = nodeAt(cluster, 2);
   for (const node of cluster.nodes) if (node !== victim) cutLink(cluster, victim, node);
@@ -82,7 +82,7 @@ export function endedStart(sim: Simulator): string | undefined {
 }
 
 /** The disk is full when a block is to be opened, and somebody empties the run directory then. */
-export function openedUnnoted(sim: Simulator): string | undefined {
+export function openedWithoutJournal(sim: Simulator): string | undefined {
   const cluster = startCluster(sim, 6, 1);
   for (const fault of ['diskFull', 'wipeRun', 'reboot']) cluster.tried.add(fault);
   const [node] = cluster.nodes as [SimNode];

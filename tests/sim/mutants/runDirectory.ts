@@ -1,7 +1,7 @@
 // Mutants of the exchange between the reducer and the run directory.
 import { type Mutant, mutant, type UnitTest } from './types.ts';
 
-const simulatedFile = '../../../tests/sim/slowLooks.test.ts';
+const simulatedFile = '../../../tests/sim/slowScans.test.ts';
 const race: UnitTest = [simulatedFile, 'opens no released block'];
 
 function killedBy(test: UnitTest, ...rest: Parameters<typeof mutant>): Mutant {
@@ -37,7 +37,7 @@ export const runDirectory: readonly Mutant[] = [
     ['cluster/blocks/requests.test.ts', 'after a check for a handover'],
     'checkSupersedesWithdrawal',
     'a check for a handover makes a node drop the answer to a withdrawal',
-    'cluster/blocks/shared.ts',
+    'cluster/blocks/handover.ts',
     'amendBlockEffect(turn, effect)',
     'sendBlockEffect(turn, effect)',
   ),

@@ -1,6 +1,7 @@
 // Situations for mutants that random runs do not detect, such as a clone beside its original, a mistaken operator, or
 // two rolled-back disks. Each returns what is wrong, or nothing.
 import type { SimNode } from '@hedgerow/core/testing';
+import { acrossCheckpoints } from './acrossCheckpoints.ts';
 import { burstSituations } from './bursting.ts';
 import { catchUpSituations } from './catchingUp.ts';
 import { chosenBlocks } from './chosenBlocks.ts';
@@ -8,6 +9,7 @@ import { copySituations } from './copying.ts';
 import { cordonedGoInTurn, firstSuccessorDies, taintedBesideCordoned } from './cordoning.ts';
 import { deadEnds } from './deadEnds.ts';
 import { votingSituations } from './deciding.ts';
+import { loserYields } from './disputeResolution.ts';
 import {
   cordoned,
   deletedWhileRunning,
@@ -18,30 +20,10 @@ import {
 } from './draining.ts';
 import { offlineSituations } from './edgeSites.ts';
 import { fixedAddresses } from './fixedAddresses.ts';
-import { stickyNameSituations } from './following.ts';
-import { cutFromHeir, cutFromOperator, nowAtBoth } from './forgetting.ts';
-import { forgottenStop } from './forgottenStop.ts';
+import { cutFromHeir, cutFromOperator, heirForgottenNow } from './forgetting.ts';
 import { fragmentSituations } from './fragments.ts';
-import { fencedFirst, givenBackAfterReclaim } from './givenBack.ts';
 import { gossipBurst } from './gossipBurst.ts';
 import { handoverSituations } from './handingOver.ts';
-import { holdDowns } from './holdDowns.ts';
-import { acrossCheckpoints } from './keptByBase.ts';
-import { censusBeforeDrop } from './lateCensus.ts';
-import { lateGrants } from './lateGrants.ts';
-import { leaveSituations } from './leaves.ts';
-import { lostMessages } from './lostMessages.ts';
-import { migrationSituations } from './migrating.ts';
-import { nearLimits } from './nearLimits.ts';
-import { outdatedSituations } from './outdated.ts';
-import { owedToRetired } from './owedToRetired.ts';
-import { pinSituations } from './pinnedSites.ts';
-import { grownApart, restricted, wantedApart } from './pooling.ts';
-import { probeAnswered } from './probing.ts';
-import { replacementSituations } from './replacing.ts';
-import { requestSituations } from './requesting.ts';
-import { endedStart, openedUnnoted, selfKeptWentBack, unknownStart } from './returning.ts';
-import { gaveWay } from './ruled.ts';
 import {
   cutLink,
   forget,
@@ -51,10 +33,33 @@ import {
   type Simulator,
   startCluster,
   wait,
-} from './stage.ts';
+} from './helpers.ts';
+import { holdDowns } from './holdDowns.ts';
+import { censusBeforeDrop } from './lateCensus.ts';
+import { lateGrants } from './lateGrants.ts';
+import { leaveSituations } from './leaves.ts';
+import { lostMessages } from './lostMessages.ts';
+import { forgottenStop } from './lostReconfiguration.ts';
+import { migrationSituations } from './migrating.ts';
+import { nearLimits } from './nearLimits.ts';
+import { outdatedSituations } from './outdated.ts';
+import { owedToRetired } from './owedToRetired.ts';
+import { pinSituations } from './pinnedSites.ts';
+import { poolGrownInPartition, poolsAddedInPartition, restricted } from './pooling.ts';
+import { probeAnswered } from './probing.ts';
+import { replacementSituations } from './replacing.ts';
+import { requestSituations } from './requesting.ts';
+import { barredBeforeAnswer, restoredAfterReclaim } from './restoredRegister.ts';
+import {
+  openedWithoutJournal,
+  startAfterForget,
+  unguardedRollback,
+  unknownStart,
+} from './returning.ts';
 import { starvationSituations } from './starving.ts';
+import { stickyNameSituations } from './stickyNames.ts';
 import { thirdHost } from './thirdHost.ts';
-import { acceptedThenGone, droppedUntold } from './untold.ts';
+import { acceptedThenDeparted, droppedUnpublished } from './unpublishedGrant.ts';
 import { rezoned } from './zoning.ts';
 
 /** A node without containers is forgotten by mistake. It must not allocate once it has learned of that. */
@@ -73,7 +78,7 @@ function wronglyForgotten(sim: Simulator): string | undefined {
 }
 
 /** A forgotten member's open blocks stay in hold-down at its heir for the required time. */
-function blocksRest(sim: Simulator): string | undefined {
+function blocksHeldDown(sim: Simulator): string | undefined {
   const cluster = startCluster(sim, 6, 6);
   const dead = nodeAt(cluster, 3);
   const { holdings } = dead.disk.register.estate;
@@ -93,7 +98,7 @@ function blocksRest(sim: Simulator): string | undefined {
 }
 
 /** Guardians ignore a copy of a running machine while they are in contact with the original. */
-function copyBeside(sim: Simulator): string | undefined {
+function copyBesideOriginal(sim: Simulator): string | undefined {
   const cluster = startCluster(sim, 7, 6);
   const first = nodeAt(cluster, 1);
   const copy = cluster.place(first.signer, first.disk.copy());
@@ -134,7 +139,7 @@ function versionAt({ disk, cluster }: SimNode, owner: SimNode): number {
 }
 
 /** Two of four guardians notice that they were rolled back, and stop voting. */
-function twoWentBack(sim: Simulator): string | undefined {
+function twoGuardiansRolledBack(sim: Simulator): string | undefined {
   const cluster = startCluster(sim, 3, 8);
   const owner = nodeAt(cluster, 0);
   const [set] = cluster.registers.setsOf(owner.member);
@@ -199,22 +204,22 @@ export const situations = {
   wronglyForgotten,
   cutFromOperator,
   cutFromHeir,
-  nowAtBoth,
-  blocksRest,
-  copyBeside,
+  heirForgottenNow,
+  blocksHeldDown,
+  copyBesideOriginal,
   copyTookOver,
-  twoWentBack,
+  twoGuardiansRolledBack,
   oneIsNotReady,
-  acceptedThenGone,
+  acceptedThenDeparted,
   unknownStart,
-  selfKeptWentBack,
-  endedStart,
-  openedUnnoted,
-  givenBackAfterReclaim,
-  fencedFirst,
-  droppedUntold,
+  unguardedRollback,
+  startAfterForget,
+  openedWithoutJournal,
+  restoredAfterReclaim,
+  barredBeforeAnswer,
+  droppedUnpublished,
   forgottenStop,
-  wantedApart,
+  poolsAddedInPartition,
   restricted,
   rezoned,
   successorDies,
@@ -226,8 +231,8 @@ export const situations = {
   firstSuccessorDies,
   cordonedGoInTurn,
   taintedBesideCordoned,
-  grownApart,
-  gaveWay,
+  poolGrownInPartition,
+  loserYields,
   gossipBurst,
   ...migrationSituations,
   ...deadEnds,

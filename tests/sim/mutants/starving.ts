@@ -2,7 +2,7 @@
 import { formatPrefix, prefixOf, subtract } from '@hedgerow/core/address';
 import type { Pool } from '@hedgerow/core/pool';
 import type { Cluster, ClusterOptions, SimNode } from '@hedgerow/core/testing';
-import { cutLink, minute, nodeAt, type Simulator, startCluster, wait } from './stage.ts';
+import { cutLink, minute, nodeAt, type Simulator, startCluster, wait } from './helpers.ts';
 
 const lan = { name: 'default', prefix: '10.0.0.0/24', subnet: 'pool' } as const;
 const slice: Pool = { ...lan, blockLength: 32, range: ['10.0.0.200-10.0.0.250'] };

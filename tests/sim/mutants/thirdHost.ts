@@ -1,8 +1,8 @@
 // Situations in which a third host joins while one of two is off, and in which a node cannot accept space.
 import type { Cluster, SimNode } from '@hedgerow/core/testing';
 import { checkAfterAdvice, kill } from './deadEnds.ts';
-import { dropInputs, estateOf, grantBlock, setupFailed } from './grantStage.ts';
-import { cutLink, minute, nodeAt, type Simulator, tuning, wait } from './stage.ts';
+import { dropInputs, estateOf, grantBlock, setupFailed } from './grantHelpers.ts';
+import { cutLink, minute, nodeAt, type Simulator, tuning, wait } from './helpers.ts';
 
 interface Hosts {
   readonly cluster: Cluster;

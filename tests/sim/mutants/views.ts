@@ -26,21 +26,21 @@ export const views: readonly Mutant[] = [
     '  get mayConflict(): boolean { return false; }\n  set mayConflict(_: boolean) {}',
   ),
   withSituation(
-    'gaveWay',
+    'loserYields',
     mutant(
       'ruledAtOnce',
       'a ruling counts before those who have to give way have signed it',
-      'membership/rulings.ts',
+      'membership/resolutions.ts',
       'missing.length === 0 ? body.stands : []',
       'missing.length >= 0 ? body.stands : []',
     ),
   ),
   withSituation(
-    'gaveWay',
+    'loserYields',
     mutant(
       'signedTooSoon',
       'a member signs that it has given way while its containers live',
-      'cluster/blocks/rulings.ts',
+      'cluster/blocks/resolutions.ts',
       'if (held.length > 0) return yieldPieces(turn, held);',
       'if (held.length > 0) yieldPieces(turn, held);',
     ),

@@ -21,7 +21,7 @@ export const zones: readonly Mutant[] = [
   mutant(
     'zoneRequests',
     "a node requests an address outside a pool's zones",
-    'cluster/supply/sought.ts',
+    'cluster/supply/specificBlocks.ts',
     ' || isOutsideZone(state, pool.name)',
     '',
   ),
@@ -42,7 +42,7 @@ export const zones: readonly Mutant[] = [
   mutant(
     'zoneKeepsOffline',
     "offline blocks stay outside a pool's zones",
-    'cluster/supply/offlineMarks.ts',
+    'cluster/supply/offlineRecord.ts',
     'if (isOutsideZone(state, name)) return [];',
     '',
   ),

@@ -1,5 +1,5 @@
 // A situation for the mutants of pools by zone.
-import { minute, nodeAt, type Simulator, tuning, wait } from './stage.ts';
+import { minute, nodeAt, type Simulator, tuning, wait } from './helpers.ts';
 
 /** A pool with offline blocks moves from all nodes to one zone, while containers start and request addresses everywhere. */
 export function rezoned({ allCheckers, Cluster }: Simulator): string | undefined {

@@ -4,7 +4,7 @@ import { Checker, Violation } from './checker.ts';
 import { type FaultContext, faults } from './faults.ts';
 import { noAddress, type Operation } from './linearizable.ts';
 import type { Machine } from './machine.ts';
-import { checkSleep } from './rest.ts';
+import { checkSleep } from './sleep.ts';
 import { checkLostVolume } from './tolerance.ts';
 import { Updates, updatedPools } from './updates.ts';
 import { poolsOf, World } from './world.ts';

@@ -8,12 +8,15 @@ export const census: readonly Regression[] = [
     fix: '173f3635',
     patches: [
       {
-        file: 'cluster/commit/fold.ts',
+        file: 'cluster/commit/applyIntents.ts',
         search: "intent.kind === 'grant' && barredMembers.has(intent.to)",
         replace: 'false',
       },
     ],
-    test: ['cluster/commit/fold.test.ts', 'grant nothing to a member that the same write bars'],
+    test: [
+      'cluster/commit/applyIntents.test.ts',
+      'grant nothing to a member that the same write bars',
+    ],
   },
   {
     name: 'censusMissesPool',
@@ -26,7 +29,7 @@ export const census: readonly Regression[] = [
         replace: 'if (false)',
       },
     ],
-    test: ['cluster/census/additions.test.ts', 'a census takes over a pool'],
+    test: ['cluster/census/poolAdditions.test.ts', 'a census takes over a pool'],
   },
   {
     name: 'censusIgnoresMove',
@@ -50,7 +53,7 @@ export const census: readonly Regression[] = [
     fix: '6a8fd969',
     patches: [
       {
-        file: 'cluster/census/witness.ts',
+        file: 'cluster/census/participant.ts',
         search: 'env.nowMs >= poll.fencesAtMs',
         replace: 'true',
       },
@@ -125,24 +128,24 @@ export const census: readonly Regression[] = [
     says: 'a member that gets its register back drops a whole holding of which it had granted a part',
     patches: [
       {
-        file: 'cluster/register/givenBack.ts',
+        file: 'cluster/register/restored.ts',
         search: 'remainderOf(view, estate.member, each)',
         replace: 'each',
       },
     ],
-    test: ['cluster/register/givenBack.test.ts', 'holding that was granted in part'],
+    test: ['cluster/register/restored.test.ts', 'holding that was granted in part'],
   },
   {
     name: 'reclaimedKeptAfterCheckpoint',
     says: 'a member that gets its register back keeps reclaimed space whose record a checkpoint has removed',
     patches: [
       {
-        file: 'cluster/register/givenBack.ts',
+        file: 'cluster/register/restored.ts',
         search: 'view.isOld?.(holding) === true',
         replace: 'false',
       },
     ],
-    test: ['cluster/register/givenBack.test.ts', 'whose record the checkpoint has removed'],
+    test: ['cluster/register/restored.test.ts', 'whose record the checkpoint has removed'],
   },
   {
     name: 'lostEpochUnanswered',
@@ -161,41 +164,41 @@ export const census: readonly Regression[] = [
     says: 'a published take-back is never completed once the recipient is retired',
     patches: [
       {
-        file: 'cluster/recovery/endGrants.ts',
+        file: 'cluster/recovery/settleGrants.ts',
         search: 'if (!isRetired(turn.env.replica, entry.to)) return false;',
         replace: 'return false;',
       },
     ],
-    test: ['cluster/recovery/endGrants.test.ts', 'completes a take-back'],
+    test: ['cluster/recovery/settleGrants.test.ts', 'completes a take-back'],
   },
   {
     name: 'takeBackTrustedEarly',
     says: 'a donor trusts a take-back record below the floor, which no honest member publishes',
     patches: [
       {
-        file: 'cluster/recovery/endGrants.ts',
+        file: 'cluster/recovery/settleGrants.ts',
         search: 'if (!isRetired(turn.env.replica, entry.to)) return false;',
         replace: 'if (!isAcceptanceUnknowable(turn, estate.member, entry)) return false;',
       },
     ],
-    test: ['cluster/recovery/endGrants.test.ts', 'completes a take-back'],
+    test: ['cluster/recovery/settleGrants.test.ts', 'completes a take-back'],
   },
   {
     name: 'heldGrantUnpublished',
     says: 'space stays listed under a force-forgotten donor because its holder lacks the record',
     patches: [
       {
-        file: 'cluster/census/witness.ts',
+        file: 'cluster/census/participant.ts',
         search: 'for (const owner of owners) publishAcceptedGrants(turn, owner);',
         replace: '',
       },
     ],
-    test: ['cluster/census/witness.test.ts', 'publishes a grant that it holds'],
+    test: ['cluster/census/participant.test.ts', 'publishes a grant that it holds'],
   },
   {
     name: 'heldGrantNotRelayed',
     says: 'a holder that does not guard its force-forgotten donor never gets the lost record',
-    patches: [{ file: 'cluster/reducer/timetable.ts', search: 'relayGrants(turn);', replace: '' }],
+    patches: [{ file: 'cluster/reducer/timers.ts', search: 'relayGrants(turn);', replace: '' }],
     test: ['cluster/census/lostRecords.test.ts', 'gets a lost record'],
   },
   {
@@ -203,7 +206,7 @@ export const census: readonly Regression[] = [
     says: 'a node that has never synchronized takes the space of members that it does not know',
     patches: [
       {
-        file: 'cluster/census/mayTake.ts',
+        file: 'cluster/census/conditions.ts',
         search: '!hasSynchronized(turn)',
         replace: 'false',
       },
@@ -215,7 +218,7 @@ export const census: readonly Regression[] = [
     says: 'a census drops a grant whose take-back is published, so no register has the block',
     patches: [
       {
-        file: 'cluster/census/witness.ts',
+        file: 'cluster/census/participant.ts',
         search: 'publishedTakeBacks(turn, estate, member)',
         replace: '[]',
       },
@@ -242,7 +245,7 @@ export const census: readonly Regression[] = [
     says: 'a fencing write that was queued earlier drops an unpublished reclaim from the outbox',
     patches: [
       {
-        file: 'cluster/commit/fold.ts',
+        file: 'cluster/commit/applyIntents.ts',
         search: 'unprovenReclaims(turn, estate, barredMember).length > 0',
         replace: 'false',
       },
@@ -257,7 +260,7 @@ export const census: readonly Regression[] = [
     says: "no node advises the census that a forgotten donor's grant to a retired member needs",
     patches: [
       {
-        file: 'cluster/census/mayTake.ts',
+        file: 'cluster/census/conditions.ts',
         search: 'if (hasGrantToRetired(turn, member)) return true;',
         replace: '',
       },
@@ -269,7 +272,7 @@ export const census: readonly Regression[] = [
     says: 'a donor publishes a take-back during the write that drops the grant',
     patches: [
       {
-        file: 'cluster/recovery/watchKept.ts',
+        file: 'cluster/recovery/checkGuarded.ts',
         search: "isChangePending(state, 'shut', ({ member }) => member === to)",
         replace: 'false',
       },

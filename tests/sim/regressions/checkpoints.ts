@@ -10,12 +10,12 @@ export const checkpoints: readonly Regression[] = [
     says: 'a node forgets a revocation when it takes a checkpoint in which its clone has used that log position',
     patches: [
       {
-        file: 'cluster/checkpoints/take.ts',
+        file: 'cluster/checkpoints/adopt.ts',
         search: 'carryOverFor(turn.env.replica, successor)',
         replace: 'undefined',
       },
     ],
-    test: ['cluster/checkpoints/take.test.ts', 'keeps a revocation that the checkpoint lacks'],
+    test: ['cluster/checkpoints/adopt.test.ts', 'keeps a revocation that the checkpoint lacks'],
   },
   {
     name: 'quorumByForgetting',
@@ -33,7 +33,9 @@ export const checkpoints: readonly Regression[] = [
     name: 'retiredCountsAsAccepted',
     says: 'a grant that a take-back published counts as accepted by its retired recipient',
     fix: '7d38c949',
-    patches: [{ file: 'cluster/recovery/endGrants.ts', search: ' && owner !== to', replace: '' }],
+    patches: [
+      { file: 'cluster/recovery/settleGrants.ts', search: ' && owner !== to', replace: '' },
+    ],
     test: [
       'cluster/exchange/generations.test.ts',
       'keeps a grant that is only published, as after an unfinished take-back',
@@ -124,7 +126,7 @@ export const checkpoints: readonly Regression[] = [
         replace: 'false',
       },
     ],
-    test: ['cluster/replication/tell.test.ts', 'a retired node sends'],
+    test: ['cluster/replication/gossip.test.ts', 'a retired node sends'],
   },
   {
     name: 'firstCheckpointAmongJoining',

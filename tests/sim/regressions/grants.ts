@@ -8,13 +8,13 @@ export const grants: readonly Regression[] = [
     says: "a requested block refills its donor's reserve before the requester can open it",
     patches: [
       {
-        file: 'cluster/commit/fold.ts',
+        file: 'cluster/commit/applyIntents.ts',
         search: 'grantableEstate(turn, estate, batch)',
         replace: 'grantableEstate(turn, estate, [])',
       },
     ],
     test: [
-      'cluster/commit/fold.test.ts',
+      'cluster/commit/applyIntents.test.ts',
       'grant other space than a block that the same write opens',
     ],
   },
@@ -38,7 +38,7 @@ export const grants: readonly Regression[] = [
   {
     ...mutantNamed('acceptSpent'),
     fix: '31c740d7',
-    test: ['cluster/exchange/taker.test.ts', 'the record was accepted before'],
+    test: ['cluster/exchange/recipient.test.ts', 'the record was accepted before'],
   },
   { ...mutantNamed('dropBeforeInSet'), fix: 'd046eac5' },
   {
@@ -47,14 +47,14 @@ export const grants: readonly Regression[] = [
     fix: 'c2a86a4d',
     patches: [
       {
-        file: 'cluster/exchange/taker.ts',
+        file: 'cluster/exchange/recipient.ts',
         search: "isPublished(turn, record) ? 'void'",
         replace:
           "isPublished(turn, record) && env.replica.view.lookup(record.body.pool, record.body.prefix)?.version !== record.body.version ? 'void'",
       },
     ],
     test: [
-      'cluster/exchange/taker.test.ts',
+      'cluster/exchange/recipient.test.ts',
       'refuses a replayed grant whose space was reclaimed, before the view shows the reclaim',
     ],
   },
@@ -64,18 +64,18 @@ export const grants: readonly Regression[] = [
     fix: 'b53a9075',
     patches: [
       {
-        file: 'cluster/exchange/taker.ts',
+        file: 'cluster/exchange/recipient.ts',
         search: "isPublished(turn, record) ? 'void'",
         replace: "env.replica.view.status(recordId(record.body)) !== undefined ? 'void'",
       },
       {
-        file: 'cluster/exchange/taker.ts',
+        file: 'cluster/exchange/recipient.ts',
         search: 'type Grant =',
-        replace: "import { recordId } from '../../entries/names.ts';\ntype Grant =",
+        replace: "import { recordId } from '../../entries/idsAndSignatures.ts';\ntype Grant =",
       },
     ],
     test: [
-      'cluster/exchange/taker.test.ts',
+      'cluster/exchange/recipient.test.ts',
       'accepts a grant although another member has published a forgery with the same body',
     ],
   },
@@ -85,13 +85,13 @@ export const grants: readonly Regression[] = [
     fix: '253df52e',
     patches: [
       {
-        file: 'cluster/exchange/taker.ts',
+        file: 'cluster/exchange/recipient.ts',
         search: 'const storedCounter = storedAcceptCounter(turn.state, from);',
         replace: 'const storedCounter = accepted;',
       },
     ],
     test: [
-      'cluster/exchange/taker.test.ts',
+      'cluster/exchange/recipient.test.ts',
       'does not acknowledge a repeated grant that only its guardians have stored',
     ],
   },
@@ -101,12 +101,12 @@ export const grants: readonly Regression[] = [
     fix: 'e9c5a11c',
     patches: [
       {
-        file: 'cluster/exchange/taker.ts',
+        file: 'cluster/exchange/recipient.ts',
         search: 'partner.askedAgainAtMs = env.nowMs;',
         replace: '',
       },
     ],
-    test: ['cluster/exchange/taker.test.ts', 'triggers at most one resend request per second'],
+    test: ['cluster/exchange/recipient.test.ts', 'triggers at most one resend request per second'],
   },
   {
     name: 'republishDoubles',
@@ -130,13 +130,13 @@ export const grants: readonly Regression[] = [
     fix: 'c3de446f',
     patches: [
       {
-        file: 'cluster/exchange/taker.ts',
+        file: 'cluster/exchange/recipient.ts',
         search: 'ackReturnedGrants(turn, record);',
         replace: '',
       },
     ],
     test: [
-      'cluster/exchange/taker.test.ts',
+      'cluster/exchange/recipient.test.ts',
       'a donor treats its grant as acknowledged when the recipient grants the same space back',
     ],
   },
@@ -146,7 +146,7 @@ export const grants: readonly Regression[] = [
     fix: '9da46f63',
     patches: [
       {
-        file: 'cluster/blocks/estateFor.ts',
+        file: 'cluster/blocks/usableEstate.ts',
         search: 'view.status(record) !== undefined',
         replace: 'true',
       },
@@ -184,13 +184,13 @@ export const grants: readonly Regression[] = [
     fix: 'ceddf227',
     patches: [
       {
-        file: 'cluster/exchange/taker.ts',
+        file: 'cluster/exchange/recipient.ts',
         search: 'if (env.replica.registers.isGone(from)) return;',
         replace: '',
       },
     ],
     test: [
-      'cluster/exchange/taker.test.ts',
+      'cluster/exchange/recipient.test.ts',
       'drops an invalid grant of a departed donor without an alarm',
     ],
   },
@@ -200,13 +200,13 @@ export const grants: readonly Regression[] = [
     fix: '97838038',
     patches: [
       {
-        file: 'cluster/exchange/asker.ts',
+        file: 'cluster/exchange/requester.ts',
         search: 'if (proposing === undefined) return true;',
         replace: 'if (proposing === undefined || isRead) return true;',
       },
     ],
     test: [
-      'cluster/exchange/doubt.test.ts',
+      'cluster/exchange/suspectedRollback.test.ts',
       'a requester reads its register again before it reports a rollback',
     ],
   },
@@ -223,7 +223,7 @@ export const grants: readonly Regression[] = [
       },
     ],
     test: [
-      'cluster/commit/carryOut.test.ts',
+      'cluster/commit/afterCommit.test.ts',
       'a commit of a block that the register no longer holds does nothing',
     ],
   },
@@ -239,7 +239,7 @@ export const grants: readonly Regression[] = [
       },
     ],
     test: [
-      'cluster/blocks/rulings.test.ts',
+      'cluster/blocks/resolutions.test.ts',
       'is never opened, and leaves the register, if a dispute resolution assigns it to another member',
     ],
   },
@@ -249,7 +249,7 @@ export const grants: readonly Regression[] = [
     says: 'a node keeps requesting unfenced blocks after the ADD has stopped waiting',
     patches: [
       {
-        file: 'cluster/supply/wishes.ts',
+        file: 'cluster/supply/blockRequests.ts',
         search: " && state.fences.get(pool)?.state !== 'open'",
         replace: '',
       },
@@ -269,22 +269,24 @@ export const grants: readonly Regression[] = [
     says: 'a pool is called full while a free block returns to the reserve',
     patches: [
       {
-        file: 'cluster/exchange/stock.ts',
+        file: 'cluster/exchange/surveyAnswer.ts',
         search: "block.phase === 'withdrawn' ? 0 : block.used",
         replace: 'block.used',
       },
     ],
     test: [
-      'cluster/exchange/stock.test.ts',
+      'cluster/exchange/surveyAnswer.test.ts',
       'a survey reply counts a withdrawn block as soon available, although it was full at the last usage report',
     ],
   },
   {
     name: 'fullWhileOpening',
     says: 'a pool is called full while a free block is about to open',
-    patches: [{ file: 'cluster/exchange/stock.ts', search: ' + unopenedCount', replace: '' }],
+    patches: [
+      { file: 'cluster/exchange/surveyAnswer.ts', search: ' + unopenedCount', replace: '' },
+    ],
     test: [
-      'cluster/exchange/stock.test.ts',
+      'cluster/exchange/surveyAnswer.test.ts',
       'a survey reply counts a committed block as soon available before it opens',
     ],
   },
@@ -311,13 +313,13 @@ export const grants: readonly Regression[] = [
         replace: '!== pool.zone?.join());',
       },
     ],
-    test: ['cluster/exchange/asker.test.ts', 'whose new zones it has not applied yet'],
+    test: ['cluster/exchange/requester.test.ts', 'whose new zones it has not applied yet'],
   },
   {
     name: 'nameInUseAfterHandover',
     says: 'a name stays in use for as long as the target of its handover does not accept the grant',
     patches: [
-      { file: 'cluster/names/due.ts', search: ' && !isHandedOver(turn, piece)', replace: '' },
+      { file: 'cluster/names/schedule.ts', search: ' && !isHandedOver(turn, piece)', replace: '' },
     ],
     situation: 'targetNeverAccepts',
   },
@@ -359,19 +361,19 @@ export const grants: readonly Regression[] = [
     says: 'a full block with both fenced and excluded addresses ends the search for another block',
     patches: [
       {
-        file: 'cluster/supply/wishes.ts',
+        file: 'cluster/supply/blockRequests.ts',
         search: '[...excluded, ...unusablePrefixes(state, pool.name)]',
         replace: 'excluded',
       },
     ],
-    test: ['cluster/supply/search.test.ts', 'add up: with 61 in use'],
+    test: ['cluster/supply/survey.test.ts', 'add up: with 61 in use'],
   },
   {
     name: 'refusedAsBlockOpens',
     says: 'an ADD is refused its requested address when the block opens between two of its checks',
     patches: [
       {
-        file: 'claims/allocation/claimWish.ts',
+        file: 'claims/allocation/claimInPool.ts',
         search: 'stateNow !== state',
         replace: 'false',
       },
@@ -385,43 +387,43 @@ export const grants: readonly Regression[] = [
     says: 'a node requests space although it can accept none',
     patches: [
       {
-        file: 'cluster/exchange/ability.ts',
+        file: 'cluster/exchange/readiness.ts',
         search: 'if (whyNotAccepting(turn) === undefined) return false;',
         replace: 'return false;',
       },
     ],
-    test: ['cluster/exchange/ability.test.ts', 'requests space only once it has stopped waiting'],
+    test: ['cluster/exchange/readiness.test.ts', 'requests space only once it has stopped waiting'],
   },
   {
     name: 'outdatedOffersRequested',
     says: 'a search requests offered blocks that other nodes have taken, and waits for each until its containers fail',
     patches: [
       {
-        file: 'cluster/supply/search.ts',
+        file: 'cluster/supply/survey.ts',
         search: 'isOwner(turn, donor, pool.name, block)',
         replace: 'true',
       },
     ],
-    test: ['cluster/supply/search.test.ts', 'skips an offered block'],
+    test: ['cluster/supply/survey.test.ts', 'skips an offered block'],
   },
   {
     name: 'lastBlocksSwapped',
     says: 'two nodes with dual-stack containers keep swapping the last blocks of two pools',
     patches: [
       {
-        file: 'cluster/blocks/shut.ts',
+        file: 'cluster/blocks/close.ts',
         search: 'const minDualStackOpenMs = 1_500;',
         replace: 'const minDualStackOpenMs = 0;',
       },
     ],
-    test: ['cluster/supply/search.test.ts', 'keeps it for its own dual-stack container'],
+    test: ['cluster/supply/survey.test.ts', 'keeps it for its own dual-stack container'],
   },
   {
     name: 'handoverTakenForRepeat',
     says: "after a double grant, the target acknowledges the grant of a VM's address without accepting it",
     patches: [
       {
-        file: 'cluster/exchange/taker.ts',
+        file: 'cluster/exchange/recipient.ts',
         search: 'message.counter <= lastCounter && endsHandover(turn, from, message)',
         replace: 'false',
       },

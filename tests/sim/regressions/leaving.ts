@@ -8,12 +8,12 @@ export const leaving: readonly Regression[] = [
     fix: '2c2f1b94',
     patches: [
       {
-        file: 'cluster/exchange/taker.ts',
+        file: 'cluster/exchange/recipient.ts',
         search: 'if (estateOf(state).sealed) return;',
         replace: 'if (state.isLeaving) return;',
       },
     ],
-    test: ['cluster/exchange/taker.test.ts', 'accepts a grant while it is leaving'],
+    test: ['cluster/exchange/recipient.test.ts', 'accepts a grant while it is leaving'],
   },
   {
     name: 'takeBackAccuses',
@@ -51,7 +51,9 @@ export const leaving: readonly Regression[] = [
     name: 'leftGuardianCollects',
     says: 'a guardian that has left tries to accept the grant of a dead owner instead of returning it',
     fix: '0b01dc67',
-    patches: [{ file: 'cluster/recovery/ours.ts', search: ' || isOwnSealed(turn)', replace: '' }],
+    patches: [
+      { file: 'cluster/recovery/ownTransfers.ts', search: ' || isOwnSealed(turn)', replace: '' },
+    ],
     test: [
       'cluster/recovery/nextStep.test.ts',
       'a guardian that has left does not try to accept a grant',
@@ -62,7 +64,11 @@ export const leaving: readonly Regression[] = [
     says: 'a guardian that reaches few members never settles the grants of a dead owner',
     fix: '0b01dc67',
     patches: [
-      { file: 'cluster/recovery/watchKept.ts', search: ' || isLongDead(turn, owner)', replace: '' },
+      {
+        file: 'cluster/recovery/checkGuarded.ts',
+        search: ' || isLongDead(turn, owner)',
+        replace: '',
+      },
     ],
     test: [
       'cluster/recovery/openingCases.test.ts',
@@ -118,7 +124,7 @@ export const leaving: readonly Regression[] = [
     says: 'an isolated node that leaves withdraws and reopens its offline block without end',
     patches: [
       {
-        file: 'cluster/supply/offlineMarks.ts',
+        file: 'cluster/supply/offlineRecord.ts',
         search: '!state.isLeaving && retained',
         replace: 'retained',
       },
@@ -153,7 +159,7 @@ export const leaving: readonly Regression[] = [
     says: 'a node that lost its run directory accepts no grant, so a healthy donor cannot leave',
     patches: [
       {
-        file: 'cluster/exchange/taker.ts',
+        file: 'cluster/exchange/recipient.ts',
         search: ' && message.promisedTo !== undefined) return;',
         replace: ') return;',
       },

@@ -8,13 +8,13 @@ export const names: readonly Regression[] = [
     says: "a VM's second pod gets a new address from a list of names that is out of date",
     patches: [
       {
-        file: 'claims/allocation/guest.ts',
+        file: 'claims/allocation/vmAddresses.ts',
         search: 'if (guest === undefined) return ok([]);',
         replace: 'return ok([]);',
       },
     ],
     test: [
-      'claims/allocation/guest.test.ts',
+      'claims/allocation/vmAddresses.test.ts',
       'a VM gets no new address while it may run elsewhere',
     ],
   },

@@ -14,7 +14,7 @@ export const recovery: readonly Regression[] = [
         replace: 'return true;',
       },
     ],
-    test: ['cluster/recovery/takeIn.test.ts', 'is not published without votes'],
+    test: ['cluster/recovery/acceptTransfers.test.ts', 'is not published without votes'],
   },
   {
     name: 'heirLosesVotes',
@@ -54,7 +54,7 @@ export const recovery: readonly Regression[] = [
     fix: 'a3e8773e',
     patches: [
       {
-        file: 'cluster/recovery/watchKept.ts',
+        file: 'cluster/recovery/checkGuarded.ts',
         search: ' && isAtReclaimBoundary(turn, absentMs)',
         replace: '',
       },
@@ -102,7 +102,7 @@ export const recovery: readonly Regression[] = [
     fix: 'b69e21a3',
     patches: [
       {
-        file: 'cluster/recovery/watchKept.ts',
+        file: 'cluster/recovery/checkGuarded.ts',
         search: 'record?.abstains === undefined || isRecheckDue(turn, owner)',
         replace: 'true',
       },
@@ -118,7 +118,7 @@ export const recovery: readonly Regression[] = [
     fix: '36b28cad',
     patches: [
       {
-        file: 'cluster/recovery/ours.ts',
+        file: 'cluster/recovery/ownTransfers.ts',
         search: 'const ownerDelivers =\n    isOwnerBack(turn, owner)',
         replace: 'const ownerDelivers = turn.state.peers.get(owner)?.connected === true',
       },
@@ -140,7 +140,7 @@ export const recovery: readonly Regression[] = [
       },
     ],
     test: [
-      'cluster/recovery/takeIn.test.ts',
+      'cluster/recovery/acceptTransfers.test.ts',
       'is not published again with the votes of a later read while it is pending',
     ],
   },
@@ -150,7 +150,7 @@ export const recovery: readonly Regression[] = [
     fix: '6846ca68',
     patches: [{ file: 'cluster/replication/published.ts', search: ' || isOverruled', replace: '' }],
     test: [
-      'cluster/recovery/takeIn.test.ts',
+      'cluster/recovery/acceptTransfers.test.ts',
       'a record that lost a dispute is not published again with other votes',
     ],
   },
@@ -160,7 +160,7 @@ export const recovery: readonly Regression[] = [
     fix: 'f72a1ba5',
     patches: [
       {
-        file: 'cluster/recovery/endGrants.ts',
+        file: 'cluster/recovery/settleGrants.ts',
         search: 'if (counter <= accepted) return true;',
         replace: '',
       },
@@ -190,7 +190,7 @@ export const recovery: readonly Regression[] = [
     name: 'missedSealNotRead',
     says: 'a guardian that missed a seal never reads the register',
     fix: '44ec4d33',
-    patches: [{ file: 'cluster/recovery/watchKept.ts', search: 'isBehind || ', replace: '' }],
+    patches: [{ file: 'cluster/recovery/checkGuarded.ts', search: 'isBehind || ', replace: '' }],
     test: [
       'cluster/recovery/openingCases.test.ts',
       'a guardian that missed the seal reads the register',
@@ -202,7 +202,7 @@ export const recovery: readonly Regression[] = [
     fix: 'a26b66ce',
     patches: [
       {
-        file: 'cluster/recovery/watchKept.ts',
+        file: 'cluster/recovery/checkGuarded.ts',
         search: ' || estate.sealed === true;',
         replace: ';',
       },
@@ -218,7 +218,7 @@ export const recovery: readonly Regression[] = [
     fix: 'e9daf826',
     patches: [
       {
-        file: 'cluster/recovery/watchKept.ts',
+        file: 'cluster/recovery/checkGuarded.ts',
         search: '=> withOwnVotes(turn, record)',
         replace: '=> record',
       },
@@ -234,13 +234,13 @@ export const recovery: readonly Regression[] = [
     fix: '97838038',
     patches: [
       {
-        file: 'cluster/recovery/work.ts',
+        file: 'cluster/recovery/rounds.ts',
         search: 'if (isReconfigurationStalled(recovery))',
         replace: 'if (false)',
       },
     ],
     test: [
-      'cluster/recovery/work.test.ts',
+      'cluster/recovery/rounds.test.ts',
       'a recovery case abandons a change of guardians that gets no votes, and starts again',
     ],
   },
@@ -249,10 +249,14 @@ export const recovery: readonly Regression[] = [
     says: 'a forwarded read is repeated without a pause although its answer is unchanged',
     fix: '33934f0c',
     patches: [
-      { file: 'cluster/recovery/errands.ts', search: ' && request.seen !== digest', replace: '' },
+      {
+        file: 'cluster/recovery/forwardedRequests.ts',
+        search: ' && request.seen !== digest',
+        replace: '',
+      },
     ],
     test: [
-      'cluster/recovery/errands.test.ts',
+      'cluster/recovery/forwardedRequests.test.ts',
       'a node pauses before it repeats a forwarded read whose answer has not changed',
     ],
   },
@@ -312,7 +316,7 @@ export const recovery: readonly Regression[] = [
       },
     ],
     test: [
-      'cluster/commit/carryOut.test.ts',
+      'cluster/commit/afterCommit.test.ts',
       'the end of a hold-down does not open a block whose commit is not stored yet',
     ],
   },
@@ -326,7 +330,7 @@ export const recovery: readonly Regression[] = [
         replace: '',
       },
     ],
-    test: ['cluster/commit/carryOut.test.ts', 'in one write open the block once'],
+    test: ['cluster/commit/afterCommit.test.ts', 'in one write open the block once'],
   },
   {
     name: 'withdrawnReopened',
@@ -345,12 +349,12 @@ export const recovery: readonly Regression[] = [
     says: 'each donor reads the register of a dead recipient once per reclaim delay, forever',
     patches: [
       {
-        file: 'cluster/recovery/watchKept.ts',
+        file: 'cluster/recovery/checkGuarded.ts',
         search: 'turn.state.accepted.has(member) && !isDue',
         replace: 'false',
       },
     ],
-    test: ['cluster/recovery/watchKept.test.ts', 'reads the register of a dead recipient'],
+    test: ['cluster/recovery/checkGuarded.test.ts', 'reads the register of a dead recipient'],
   },
   {
     name: 'openedAfterAcceptedLoss',
@@ -359,7 +363,7 @@ export const recovery: readonly Regression[] = [
       ...mutantNamed('staleAnswerTaken').patches,
       ...mutantNamed('overtakenOpeningRuns').patches,
     ],
-    test: ['../../../tests/sim/slowLooks.test.ts', 'opens no released block'],
+    test: ['../../../tests/sim/slowScans.test.ts', 'opens no released block'],
   },
   {
     name: 'joinAdvisedInCircle',

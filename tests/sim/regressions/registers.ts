@@ -88,7 +88,7 @@ export const registers: readonly Regression[] = [
       },
     ],
     test: [
-      'cluster/guarding/signs.test.ts',
+      'cluster/guarding/heartbeats.test.ts',
       'accepts the second at once if the first has disconnected',
     ],
   },
@@ -140,13 +140,16 @@ export const registers: readonly Regression[] = [
     fix: '74574645',
     patches: [
       {
-        file: 'cluster/guarding/over.ts',
+        file: 'cluster/guarding/pruning.ts',
         search: '> epoch + 1;',
         replace:
           '> (registers.isGone(owner) && !registers.isOverridden(owner) ? epoch : epoch + 1);',
       },
     ],
-    test: ['cluster/guarding/over.test.ts', 'is kept if the register was sealed in the next epoch'],
+    test: [
+      'cluster/guarding/pruning.test.ts',
+      'is kept if the register was sealed in the next epoch',
+    ],
   },
   {
     name: 'everyReadWrites',
@@ -224,7 +227,7 @@ export const registers: readonly Regression[] = [
     says: 'a node that has finished listening boots late, at its next input, which may be a forged message',
     patches: [
       {
-        file: 'cluster/reducer/timetable.ts',
+        file: 'cluster/reducer/timers.ts',
         search: 'Math.min(listensUntilMs, retryMs)',
         replace: 'retryMs',
       },

@@ -5,12 +5,12 @@ import { appendFileSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { cache } from '../../../scripts/setup/paths.mjs';
+import { renderChart } from './chart.ts';
 import { sourceCommit } from './commit.ts';
 import { type Condition, measureConvergence } from './convergence.ts';
 import { crashSection, neverHitFile } from './crashes.ts';
 import { coverageOf, missingFaults, runSeed, type SeedResult } from './measure.ts';
 import { convergenceSection, faultSection, runSection } from './page.ts';
-import { renderChart } from './picture.ts';
 import { withSection } from './section.ts';
 
 const { values } = parseArgs({

@@ -6,9 +6,9 @@ import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
 import { simulate } from '@hedgerow/core/testing';
-import { byzantineEvents, byzantineMix } from '../manyLies.ts';
+import { byzantineEvents, byzantineMix } from '../byzantineMix.ts';
 import { sourceCommit } from './commit.ts';
-import { type ForgeryReport, forgerySection } from './liesSection.ts';
+import { type ForgeryReport, forgerySection } from './forgerySection.ts';
 import { withSection } from './section.ts';
 
 const { values } = parseArgs({

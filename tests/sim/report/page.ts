@@ -1,8 +1,8 @@
 // tests/sim/report/README.md out of what was measured. No number here is written by hand.
 import { type Coverage, faultNames, faultTable } from '@hedgerow/core/testing';
+import { conditionNames, timeText } from './chart.ts';
 import type { Convergence } from './convergence.ts';
 import { missingFaults, type SeedResult, totals } from './measure.ts';
-import { conditionNames, timeText } from './picture.ts';
 import { table } from './table.ts';
 
 /** `results` are sorted by seed. */

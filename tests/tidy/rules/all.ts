@@ -1,12 +1,12 @@
 import { corePurity } from './corePurity.ts';
+import { declaredCalls } from './declaredCalls.ts';
 import { docstrings, moduleHeaders } from './docs.ts';
 import { fileWrites } from './fileWrites.ts';
 import { noFlags } from './flags.ts';
-import { folderCircles } from './folders.ts';
+import { folderCycles } from './folders.ts';
 import { importDirection, importNames } from './imports.ts';
 import { indexPresence, namedExports } from './indexes.ts';
-import { roomCards } from './roomCards.ts';
-import { roomOrder } from './rooms.ts';
+import { layerOrder } from './layers.ts';
 import { noSkips } from './skips.ts';
 import { ownSlices } from './slices.ts';
 import { noAny, noSilencing } from './types.ts';
@@ -17,7 +17,7 @@ export const rules = {
   corePurity,
   docstrings,
   fileWrites,
-  folderCircles,
+  folderCycles,
   importDirection,
   importNames,
   indexPresence,
@@ -31,6 +31,6 @@ export const rules = {
   noSkips,
   numberedNotes,
   ownSlices,
-  roomCards,
-  roomOrder,
+  declaredCalls,
+  layerOrder,
 };

@@ -22,7 +22,7 @@ export const noFlags: Rule = {
             problem(
               file,
               node.start,
-              'name the option of the library in backquotes; see cli/inFlags.ts',
+              'name the option of the library in backquotes; see cli/flagNames.ts',
             ),
           ),
       ),

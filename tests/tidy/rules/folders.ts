@@ -10,7 +10,7 @@ interface ImportEdge {
 }
 
 /** In the whole tree there is an order in which folders can be read, each after those that it uses. */
-export const folderCircles: Rule = {
+export const folderCycles: Rule = {
   says: 'sibling folders have no import cycle',
   check: (files) => [...edgesByParent(files).values()].flatMap(findCycle),
 };

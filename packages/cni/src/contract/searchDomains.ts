@@ -3,7 +3,7 @@ import { dnsDomain } from '@hedgerow/core/internal/podNames';
 import type { Port } from '../port.ts';
 import { readPodName } from './cniArgs.ts';
 import { isObject, type JsonObject } from './fields.ts';
-import { networkFiles } from './source.ts';
+import { networkFiles } from './networkFiles.ts';
 
 /**
  * Returns the host's search domains, followed by the domain of containers. Podman would put the host's domains last,

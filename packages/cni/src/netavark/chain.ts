@@ -4,7 +4,7 @@
  */
 import { ok, type Result, refuse } from '@hedgerow/core';
 import type { JsonObject } from '../contract/fields.ts';
-import { type Connection, type Network, stringField } from './said.ts';
+import { type Connection, type Network, stringField } from './input.ts';
 
 /** The configuration of one plugin. */
 export interface PluginConfig extends JsonObject {

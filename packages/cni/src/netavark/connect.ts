@@ -2,11 +2,11 @@
 import { ok, type Result, refuse } from '@hedgerow/core';
 import type { JsonObject } from '../contract/fields.ts';
 import { buildPluginChain, isMasqueraded, type PluginConfig } from './chain.ts';
+import { type Connection, objectListField, stringField } from './input.ts';
 import { addMasquerade, removeMasquerade } from './masquerade.ts';
 import { fetchLabels, searchDomains } from './names.ts';
 import { callPlugin, type TargetContainer } from './plugins.ts';
 import type { DriverPort } from './port.ts';
-import { type Connection, objectListField, stringField } from './said.ts';
 
 /**
  * Runs ADD for each plugin in turn. If a plugin fails, runs DEL for it and for the plugins before it. Podman does not

@@ -4,9 +4,9 @@ import { isObject, type JsonObject, parseObject } from '../contract/fields.ts';
 import { version } from '../contract/versions.ts';
 import { mainPlugin } from './chain.ts';
 import { setUp, tearDown } from './connect.ts';
+import { objectListField, readConnection, readNetwork, stringField } from './input.ts';
 import { callPlugin } from './plugins.ts';
 import type { DriverPort } from './port.ts';
-import { objectListField, readConnection, readNetwork, stringField } from './said.ts';
 
 /** The size limit of standard input. It fits the longest list of ports that Podman accepts. */
 const maxInputBytes = 16 * 1024 * 1024;

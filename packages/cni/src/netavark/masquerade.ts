@@ -11,8 +11,8 @@ import {
   parseAddress,
 } from '@hedgerow/core/address';
 import { isObject, type JsonObject } from '../contract/fields.ts';
+import { objectListField, stringField } from './input.ts';
 import type { DriverPort, ProcessResult } from './port.ts';
-import { objectListField, stringField } from './said.ts';
 
 const table = 'inet hedgerow';
 

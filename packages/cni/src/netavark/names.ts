@@ -2,8 +2,8 @@
 import { defaultRunDir } from '@hedgerow/core/claims';
 import { dnsProbePath, podmanLabelsPath } from '@hedgerow/core/internal/podNames';
 import { searchList } from '../contract/searchDomains.ts';
+import type { Connection } from './input.ts';
 import type { DriverPort } from './port.ts';
-import type { Connection } from './said.ts';
 
 /** The domain in which Podman's DNS server resolves the containers of Podman's own networks. */
 const podmanDomain = 'dns.podman';

@@ -2,8 +2,8 @@
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { type JsonObject, parseObject } from '../contract/fields.ts';
 import type { PluginConfig } from './chain.ts';
+import { type Connection, stringField } from './input.ts';
 import type { DriverPort } from './port.ts';
-import { type Connection, stringField } from './said.ts';
 
 /** Where Debian, Fedora, Kubernetes and Hedgerow install CNI plugins. */
 const pluginDirs = [

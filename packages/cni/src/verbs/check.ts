@@ -19,7 +19,7 @@ import { readAttachment } from '../contract/input.ts';
 import { readIpam } from '../contract/ipam.ts';
 import { hasPerPodPools } from '../contract/podPools.ts';
 import { ioError } from '../runDirectory.ts';
-import { openRunDir } from './enter.ts';
+import { openRunDir } from './openRunDir.ts';
 import { readPools } from './pools.ts';
 import { withRangePools } from './rangePools.ts';
 import type { Verb } from './request.ts';

@@ -14,7 +14,7 @@ import {
 import { type CniError, type CniResult, errorCode } from '../contract/errors.ts';
 import { readAttachment, readRunDir } from '../contract/input.ts';
 import { ioError, toCniResult } from '../runDirectory.ts';
-import { openRunDir } from './enter.ts';
+import { openRunDir } from './openRunDir.ts';
 import type { Request, Verb } from './request.ts';
 
 export const del: Verb = (request) => {

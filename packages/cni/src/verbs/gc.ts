@@ -17,7 +17,7 @@ import { badField, isObject, type JsonObject } from '../contract/fields.ts';
 import { readNetwork } from '../contract/input.ts';
 import type { Port } from '../port.ts';
 import { ioError, toCniResult } from '../runDirectory.ts';
-import { openRunDir } from './enter.ts';
+import { openRunDir } from './openRunDir.ts';
 import type { Verb } from './request.ts';
 
 /**

@@ -12,7 +12,7 @@ import { type CniResult, cniError } from '../contract/errors.ts';
 import type { IpamConfig } from '../contract/ipam.ts';
 import type { Range } from '../contract/ranges.ts';
 import type { Link } from '../contract/subnets.ts';
-import type { OpenedRunDir } from './enter.ts';
+import type { OpenedRunDir } from './openRunDir.ts';
 import { readPools } from './pools.ts';
 import type { Request } from './request.ts';
 

@@ -28,7 +28,7 @@ import { allChoices, type PoolChoice } from '../contract/podPools.ts';
 import { outsideSubnets } from '../contract/subnets.ts';
 import type { Port } from '../port.ts';
 import { ioError, toCniResult } from '../runDirectory.ts';
-import { type OpenedRunDir, openReadyRunDir } from './enter.ts';
+import { type OpenedRunDir, openReadyRunDir } from './openRunDir.ts';
 import { readPools } from './pools.ts';
 import { withRangePools } from './rangePools.ts';
 import type { Verb } from './request.ts';

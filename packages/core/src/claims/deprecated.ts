@@ -14,8 +14,8 @@ import * as paths from './layout/paths.ts';
 import type { FileRefusal, OpenPool } from './layout/poolFile.ts';
 import * as usage from './layout/usage.ts';
 import * as agentFile from './messages/agentFile.ts';
+import type { PoolWish } from './messages/blockRequests.ts';
 import * as owners from './messages/owners.ts';
-import type { PoolWish } from './messages/wanted.ts';
 import type { FileErrorCode, Files } from './types.ts';
 
 /** @deprecated `collectGarbage` applies this minimum age itself. */

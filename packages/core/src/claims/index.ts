@@ -3,7 +3,7 @@
  * @module
  */
 export { defaultRestMs } from '../book/index.ts';
-export { forget, freeAside, putBack, putBackAll, setAside } from './agent/aside.ts';
+export { forget, freeAside, putBack, putBackAll, setAside } from './agent/hiddenClaims.ts';
 export {
   type Drained,
   drainBlock,
@@ -15,16 +15,16 @@ export {
   undrainBlock,
 } from './agent/publish.ts';
 export { type AttachContext, heldBy } from './allocation/attach.ts';
-export { defaultWaitMs } from './allocation/claimWish.ts';
+export { defaultWaitMs } from './allocation/claimInPool.ts';
 export { type Collected, collectGarbage } from './allocation/collect.ts';
-export { checkPlain, findPlace, holdsNothing, readAgent } from './allocation/enter.ts';
-export { keptLeft } from './allocation/kept.ts';
 export { openPoolNames, readPools } from './allocation/openPools.ts';
+export { checkPlain, findPlace, holdsNothing, readAgent } from './allocation/openRunDir.ts';
 export { type AttachRefusal, heldAlready, type Shortage } from './allocation/refused.ts';
+export { keptLeft } from './allocation/stickyLinks.ts';
 export { type Swept, sweep, sweepSteps } from './allocation/sweep.ts';
 export { detach, takeBack, undoClaim } from './allocation/undo.ts';
 export { isAllExcluded, rebootAdvice, whyNoSpace } from './allocation/whyNoSpace.ts';
-export { giverOf, takenBy, whyNotGiven } from './allocation/whyNot.ts';
+export { giverOf, takenBy, whyNotGiven } from './allocation/whyUnavailable.ts';
 export {
   addressName,
   attach,
@@ -38,8 +38,9 @@ export {
   parseAgentFile,
   writeAgentFile,
 } from './deprecated.ts';
-export { filesOver } from './filesOver.ts';
+export { filesOver } from './fsAdapter.ts';
 export { namesIn } from './layout/access.ts';
+export { removeAttachment } from './layout/addOutcome.ts';
 export {
   type Attachment,
   attachmentName,
@@ -55,7 +56,16 @@ export {
   recordPath,
   wayToAttachment,
 } from './layout/attachment.ts';
-export { removeAttachment } from './layout/ending.ts';
+export {
+  blockState,
+  isMarked,
+  markBlock,
+  markedBlocks,
+  unmarkBlock,
+  unmarkedBlocks,
+  unmarkedText,
+} from './layout/blockMarkers.ts';
+export { restLeft } from './layout/cooldown.ts';
 export type { HeldAddress } from './layout/entry.ts';
 export {
   claimsOf,
@@ -69,15 +79,6 @@ export {
   listEntries,
   ownerOf,
 } from './layout/list.ts';
-export {
-  blockState,
-  isMarked,
-  markBlock,
-  markedBlocks,
-  unmarkBlock,
-  unmarkedBlocks,
-  unmarkedText,
-} from './layout/marks.ts';
 export {
   type Area,
   addsPath,
@@ -111,20 +112,17 @@ export {
 } from './layout/poolFile.ts';
 export { type ClaimRecord, type NamespaceSight, parseRecord } from './layout/record.ts';
 export { areRecordsComplete, completeRecords, giveUpRecords } from './layout/records.ts';
-export { restLeft } from './layout/resting.ts';
-export { tryWriting, unwritableText } from './layout/trial.ts';
 export { blockUsage, type PublishedBlock } from './layout/usage.ts';
+export { tryWriting, unwritableText } from './layout/writeCheck.ts';
 export {
   createMemoryFiles,
   type FileOperation,
   type MemoryFiles,
   type MemoryFilesOptions,
 } from './memoryFiles.ts';
-export { type AddNote, addNoteText, parseAddNotes } from './messages/addNote.ts';
+export { type AddNote, addNoteText, parseAddNotes } from './messages/addTiming.ts';
 export { type AgentFile, readAgentFile } from './messages/agentFile.ts';
-export { checkHeard, isRunning } from './messages/heard.ts';
-export { type Host, type HostRefusal, ioProblem, refuseHost } from './messages/host.ts';
-export { type OwnerHint, writeOwners } from './messages/owners.ts';
+export { checkHeard, isRunning } from './messages/agentLiveness.ts';
 export {
   askForBlock,
   clearWanted,
@@ -133,5 +131,7 @@ export {
   readWanted,
   renewWishMs,
   type SpaceWish,
-} from './messages/wanted.ts';
+} from './messages/blockRequests.ts';
+export { type Host, type HostRefusal, ioProblem, refuseHost } from './messages/host.ts';
+export { type OwnerHint, writeOwners } from './messages/owners.ts';
 export type { FileError, FileErrorCode, FileStat, Files } from './types.ts';

@@ -5,9 +5,9 @@ import { type ErrandResult, maxChanges } from '../cluster/contract/index.ts';
 import { signatureLength } from '../crypto/index.ts';
 import type { Change } from '../estate/changes.ts';
 import type { Estate } from '../estate/types.ts';
+import type { AcceptorRecord } from '../register/acceptorAnswers.ts';
 import { counterLimit } from '../register/ballot.ts';
 import type { Cell, Step } from '../register/cell.ts';
-import type { AcceptorRecord } from '../register/judgement.ts';
 import type {
   Accepted,
   Answer,

@@ -1,7 +1,7 @@
 // Validates registers that were read from the database, field by field.
 import type * as z from 'zod';
 import type { Estate } from '../estate/types.ts';
-import type { AcceptorRecord } from '../register/judgement.ts';
+import type { AcceptorRecord } from '../register/acceptorAnswers.ts';
 import type { Versioned } from '../register/types.ts';
 import { ok, type Refusal, type Result, refuse } from '../result.ts';
 import { acceptorRecord, versionedEstate } from './registerShapes.ts';

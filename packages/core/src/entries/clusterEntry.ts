@@ -1,5 +1,5 @@
 /**
- * Ids and signatures of the entries about members, pools and disputes. `names.ts` explains why each kind has its own
+ * Ids and signatures of the entries about members, pools and disputes. `idsAndSignatures.ts` explains why each kind has its own
  * tags.
  */
 import { encode } from 'cborg';

@@ -10,7 +10,7 @@ import {
 } from './clusterEntry.ts';
 import { decodeEntry, encodeEntry } from './entryCodec.ts';
 import { checkEntry } from './entryShape.ts';
-import { entryId, verifyEntry } from './names.ts';
+import { entryId, verifyEntry } from './idsAndSignatures.ts';
 import { maxVersion } from './shapeFields.ts';
 import type { AdmissionBody } from './types.ts';
 

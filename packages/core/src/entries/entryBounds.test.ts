@@ -16,7 +16,7 @@ import {
   signMember,
   signRecord,
   verifyEntry,
-} from './names.ts';
+} from './idsAndSignatures.ts';
 import { maxVersion } from './shapeFields.ts';
 import type { MemberBody, RecordBody } from './types.ts';
 

@@ -11,7 +11,7 @@ import {
   signRecord,
   signRegister,
   verifyEntry,
-} from './names.ts';
+} from './idsAndSignatures.ts';
 import type { MemberBody, RecordBody, RegisterBody, SignedEntry } from './types.ts';
 
 const network = `sha256:${'0'.repeat(64)}`;

@@ -1,8 +1,8 @@
 // Encodes each entry as one CBOR map (RFC 8949), whose keys are the field names of its type. Decoding is strict and
 // bounded and never throws. Ids and signatures do not depend on these bytes, only on the fields.
 import { type DecodeOptions, decode, encode } from 'cborg';
+import { internString } from '../intern.ts';
 import { type Refusal, type Result, refuse } from '../result.ts';
-import { internString } from '../sharedText.ts';
 import { checkEntry } from './entryShape.ts';
 import type { SignedEntry } from './types.ts';
 

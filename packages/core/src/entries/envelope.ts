@@ -10,7 +10,7 @@ import { decode, encode } from 'cborg';
 import * as z from 'zod';
 import { signatureLength } from '../crypto/bytes.ts';
 import type { MemberId, NetworkId, Signer } from '../crypto/types.ts';
-import { signRegister } from './names.ts';
+import { signRegister } from './idsAndSignatures.ts';
 import { memberShape } from './shapeFields.ts';
 import type { SignedRegister } from './types.ts';
 

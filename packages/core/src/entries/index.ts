@@ -3,7 +3,7 @@
  * member.
  * @module
  */
-export { addedRoots, additionIn } from './addition.ts';
+
 export {
   signAddition,
   signAdmission,
@@ -29,7 +29,7 @@ export {
   signRegister,
   verifyEntry,
   verifyRecord,
-} from './names.ts';
+} from './idsAndSignatures.ts';
 export {
   type GiveUpOrder,
   type GiveUpTrust,
@@ -41,6 +41,7 @@ export {
   signLeaveOrder,
   signOrder,
 } from './order.ts';
+export { addedRoots, additionIn } from './poolAddition.ts';
 export { maxVersion } from './shapeFields.ts';
 export type {
   AdditionBody,

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { fakeSigner } from '../crypto/index.ts';
-import { recordId, signRecord } from '../entries/names.ts';
+import { recordId, signRecord } from '../entries/idsAndSignatures.ts';
 import type { RecordKind, SignedRecord } from '../entries/types.ts';
 import { must } from '../result.ts';
 import { applyChange, type Change, type Estate, firstEstate } from './index.ts';

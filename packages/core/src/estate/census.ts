@@ -8,12 +8,12 @@
  */
 
 import type { MemberId } from '../crypto/types.ts';
-import { recordId } from '../entries/names.ts';
+import { recordId } from '../entries/idsAndSignatures.ts';
 import type { SignedRecord } from '../entries/types.ts';
 import { ok, refuse } from '../result.ts';
+import { acceptRecord } from './acceptRecord.ts';
 import type { Census, Changed } from './changes.ts';
 import { countersAfterAccept } from './floor.ts';
-import { acceptRecord } from './taking.ts';
 import type { Estate } from './types.ts';
 
 /** True if this estate refuses all grants to and from `member`, because it was force-forgotten. */

@@ -1,7 +1,7 @@
 // Each kind of change to an estate: what it checks, what it alters and when it is refused.
 import { describe, expect, it } from 'vitest';
 import { fakeSigner } from '../crypto/index.ts';
-import { recordId, signRecord } from '../entries/names.ts';
+import { recordId, signRecord } from '../entries/idsAndSignatures.ts';
 import type { RecordBody } from '../entries/types.ts';
 import { must } from '../result.ts';
 import {

@@ -8,20 +8,20 @@
 
 import { covers, overlaps, prefixOf, sizeOf } from '../address/index.ts';
 import type { Cidr } from '../address/types.ts';
-import { addedRoots } from '../entries/addition.ts';
-import { recordId } from '../entries/names.ts';
+import { recordId } from '../entries/idsAndSignatures.ts';
+import { addedRoots } from '../entries/poolAddition.ts';
 import type { RecordBody } from '../entries/types.ts';
 import { ok, refuse } from '../result.ts';
+import { acceptRecord } from './acceptRecord.ts';
 import { applyBar, applyInherit, applyPublished, isShut, withUnpublished } from './census.ts';
 import type { Change, Changed, Pooling } from './changes.ts';
 import { applyCoalesce } from './coalesce.ts';
 import { applyDurable } from './durable.ts';
 import { durableFieldsOf, nextDurableSerial, openIfBound } from './durableTransfer.ts';
+import { applyEarmark, earmarkOf, isSameTarget, openIfEarmarked } from './earmarks.ts';
 import { applyDropCounter, countersAfterAccept, isBelowFloor, stamp } from './floor.ts';
 import { containing, normalise, ofUse, overlapping, splitHolding, without } from './holdings.ts';
-import { applyEarmark, earmarkOf, isSameTarget, openIfEarmarked } from './promises.ts';
 import { applyPrune, applyReclaim, applyTakeBack } from './recovery.ts';
-import { acceptRecord } from './taking.ts';
 import type { Estate, Holding, Use } from './types.ts';
 
 /** The estate after the change, or why the change does not apply. */

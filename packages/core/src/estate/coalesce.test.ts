@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { fakeSigner } from '../crypto/index.ts';
-import { recordId, signRecord } from '../entries/names.ts';
+import { recordId, signRecord } from '../entries/idsAndSignatures.ts';
 import type { RecordBody } from '../entries/types.ts';
 import { applyChange, coalesceBodies, type Estate, firstEstate, type Holding } from './index.ts';
 

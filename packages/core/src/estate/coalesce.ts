@@ -9,7 +9,7 @@ import { covers, formatPrefix, halves, prefixOf } from '../address/index.ts';
 import type { Prefix } from '../address/types.ts';
 import type { NetworkId } from '../crypto/types.ts';
 import { maxPredecessors } from '../entries/entryShape.ts';
-import { recordId } from '../entries/names.ts';
+import { recordId } from '../entries/idsAndSignatures.ts';
 import type { RecordBody } from '../entries/types.ts';
 import { ok, refuse } from '../result.ts';
 import { withUnpublished } from './census.ts';

@@ -19,6 +19,7 @@ export {
   reserveBlocks,
   without,
 } from './holdings.ts';
+export { isTradedOut, mayTrade, mostTraded } from './partnerLimit.ts';
 export {
   grantBody,
   pickCommit,
@@ -28,5 +29,4 @@ export {
   wholeReserve,
 } from './pick.ts';
 export { reclaimBodies } from './recovery.ts';
-export { isTradedOut, mayTrade, mostTraded } from './traded.ts';
 export type { Estate, Guardian, GuardianSet, Holding, OutboxEntry, Stamped, Use } from './types.ts';

@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { prefixOf } from '../address/index.ts';
 import { fakeSigner } from '../crypto/index.ts';
-import { recordId, signRecord } from '../entries/names.ts';
+import { recordId, signRecord } from '../entries/idsAndSignatures.ts';
 import type { RecordBody, SignedRecord } from '../entries/types.ts';
 import { must } from '../result.ts';
 import { applyChange, type Change, type Estate, firstEstate, reclaimBodies } from './index.ts';

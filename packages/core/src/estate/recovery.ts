@@ -9,16 +9,16 @@
 import { prefixOf } from '../address/index.ts';
 import type { Cidr } from '../address/types.ts';
 import type { MemberId, NetworkId } from '../crypto/types.ts';
-import { recordId } from '../entries/names.ts';
+import { recordId } from '../entries/idsAndSignatures.ts';
 import type { RecordBody, SignedRecord } from '../entries/types.ts';
 import { ok, refuse } from '../result.ts';
 import { isShut } from './census.ts';
 import type { Changed, NumberedGrant, Recovery } from './changes.ts';
 import { durableCount, isReleaseConfirmed } from './durable.ts';
 import { addHolding, durableFieldsOf } from './durableTransfer.ts';
+import { earmarkOf } from './earmarks.ts';
 import { stamp } from './floor.ts';
 import { containing, heldPrefixes, overlapping, without } from './holdings.ts';
-import { earmarkOf } from './promises.ts';
 import type { Estate, Holding, OutboxEntry, Stamped } from './types.ts';
 
 /**

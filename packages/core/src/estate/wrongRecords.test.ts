@@ -1,7 +1,7 @@
 // A guardian that acts for a silent owner supplies signed records. Each must match the estate exactly, or addresses would be duplicated or lost.
 import { describe, expect, it } from 'vitest';
 import { fakeSigner } from '../crypto/index.ts';
-import { recordId, signRecord } from '../entries/names.ts';
+import { recordId, signRecord } from '../entries/idsAndSignatures.ts';
 import type { RecordBody, SignedRecord } from '../entries/types.ts';
 import { must } from '../result.ts';
 import { applyChange, type Change, type Estate, firstEstate, reclaimBodies } from './index.ts';

@@ -1,4 +1,4 @@
 /** The files in which plugins and drivers note their calls. */
-export { appendBounded } from '../claims/appendOver.ts';
+export { appendBounded } from '../claims/appendBounded.ts';
 export { allocationLine, changesPath } from '../claims/layout/changes.ts';
-export { maxAppendFileBytes } from '../claims/messages/addNote.ts';
+export { maxAppendFileBytes } from '../claims/messages/addTiming.ts';

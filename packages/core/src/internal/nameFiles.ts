@@ -1,8 +1,6 @@
 /** The run directory's files for addresses that follow names, for the plugin, the allocator and the agent. */
 
-export { listObservedNames, type SeenName } from '../claims/agent/seenNames.ts';
-export { announceName, announceTimeoutMs, namesChangedPath } from '../claims/allocation/follow.ts';
-export type { Guest } from '../claims/allocation/guest.ts';
+export { listObservedNames, type SeenName } from '../claims/agent/observedNames.ts';
 export {
   type HandoverRole,
   readHandoverOffer,
@@ -10,7 +8,13 @@ export {
   takeHandoverRequest,
   vmInterfaceId,
 } from '../claims/allocation/handover.ts';
-export { nameKey } from '../claims/allocation/kept.ts';
+export {
+  announceName,
+  announceTimeoutMs,
+  namesChangedPath,
+} from '../claims/allocation/stickyClaim.ts';
+export { nameKey } from '../claims/allocation/stickyLinks.ts';
+export type { Guest } from '../claims/allocation/vmAddresses.ts';
 export { isStickyAcrossNodes, readNames, writeNames } from '../claims/messages/namesFile.ts';
 export {
   readVmQueries,

@@ -1,14 +1,15 @@
 /** Waiting for a block, and the wording of a failed allocation: what the plugin and the agent share. */
 
 export { requestChain } from '../claims/allocation/choose.ts';
-export { type Pause, WaitBudget } from '../claims/allocation/patience.ts';
 export {
   type BlockStock,
   countFreeByBlock,
   countFreeForRequest,
-} from '../claims/allocation/stock.ts';
+} from '../claims/allocation/freeAddresses.ts';
+export { type Pause, WaitBudget } from '../claims/allocation/waitBudget.ts';
 export { agentSocketPath, noSpaceMessage, noSpaceNotes } from '../claims/allocation/whyNoSpace.ts';
 export { shorten } from '../claims/messages/agentFile.ts';
+export { exclusionsHash, type FoundWish } from '../claims/messages/blockRequests.ts';
 export { startWaitMs, wasJustStarted } from '../claims/messages/starting.ts';
 export {
   BlockRequester,
@@ -17,5 +18,4 @@ export {
   type TicketName,
   ticketsPath,
 } from '../claims/messages/tickets.ts';
-export { exclusionsHash, type FoundWish } from '../claims/messages/wanted.ts';
 export { addAddressesAdvice } from '../diagnostics/fullPool.ts';

@@ -14,7 +14,7 @@ export {
 export { countAllocatable } from '../book/allocatable.ts';
 export { automaticSpans, rangeWarnings, usableBlocks, withheldSpans } from '../book/automatic.ts';
 export { formatPoolFile } from '../claims/layout/poolFile.ts';
-export { addedPrefixes } from '../entries/addition.ts';
+export { addedPrefixes } from '../entries/poolAddition.ts';
 export { Pools } from '../membership/pools.ts';
 export { autoBlockLength, largeBlockLength } from '../pool/blockSize.ts';
 export { refuseFence } from '../pool/pool.ts';

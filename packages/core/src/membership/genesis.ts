@@ -9,7 +9,7 @@ import type { Cidr } from '../address/types.ts';
 import { sha256Hex } from '../crypto/index.ts';
 import type { MemberId, NetworkId } from '../crypto/types.ts';
 import { maxAuthorities } from '../entries/clusterShape.ts';
-import { recordId } from '../entries/names.ts';
+import { recordId } from '../entries/idsAndSignatures.ts';
 import type { RecordBody } from '../entries/types.ts';
 import type { Holding } from '../estate/types.ts';
 import { issueText } from '../issueText.ts';

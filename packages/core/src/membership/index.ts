@@ -27,5 +27,5 @@ export {
   soleFounder,
 } from './genesis.ts';
 export type { PoolsByName } from './pools.ts';
-export { Rulings, type WaitingRuling } from './rulings.ts';
+export { Rulings, type WaitingRuling } from './resolutions.ts';
 export type { Founder, Genesis } from './types.ts';

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { fakeSigner, fakeVerify } from '../crypto/fakeSigner.ts';
 import { signAddition, signProperties } from '../entries/clusterEntry.ts';
 import { checkEntry } from '../entries/entryShape.ts';
-import { signRegister } from '../entries/names.ts';
+import { signRegister } from '../entries/idsAndSignatures.ts';
 import { poolProperties } from '../pool/table.ts';
 import type { Pool, Properties } from '../pool/types.ts';
 import { featureLevel, Levels, levelOfEntry, levelOfPool, signLevel } from './levels.ts';

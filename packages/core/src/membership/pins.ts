@@ -10,7 +10,7 @@ import * as z from 'zod';
 import type { Cidr } from '../address/types.ts';
 import type { MemberId, NetworkId, Signer, Verify } from '../crypto/types.ts';
 import { bytesField, readEnvelope, signEnvelope } from '../entries/envelope.ts';
-import { entryId } from '../entries/names.ts';
+import { entryId } from '../entries/idsAndSignatures.ts';
 import { isOrdered, type Order } from '../entries/order.ts';
 import { memberShape } from '../entries/shapeFields.ts';
 import type { RecordId, SignedRegister } from '../entries/types.ts';

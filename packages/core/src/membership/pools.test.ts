@@ -2,7 +2,6 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { fakeSigner, fakeVerify, toHex } from '../crypto/index.ts';
-import { addedRoots } from '../entries/addition.ts';
 import {
   decodeEntry,
   encodeEntry,
@@ -11,6 +10,7 @@ import {
   signRecord,
   verifyEntry,
 } from '../entries/index.ts';
+import { addedRoots } from '../entries/poolAddition.ts';
 import type { RecordBody, SignedRecord } from '../entries/types.ts';
 import { createView } from '../ownership/index.ts';
 import {

@@ -3,8 +3,8 @@ import { executeBatches } from './batches.ts';
 import { checkEntry } from './checkEntry.ts';
 import { retryIntervalMs } from './limits.ts';
 import { followers, type Leader, type Replica, send, stepDown } from './replica.ts';
-import { hasAnsweredSinceSleep, wake } from './rest.ts';
 import type { Entry, Row } from './rows.ts';
+import { hasAnsweredSinceSleep, wake } from './sleep.ts';
 import { isMajority, isQuorum, isReachable, nextVoters } from './voters.ts';
 
 /** How many recent authors (leaders' terms) the table stores, to detect a replica whose history has forked. */

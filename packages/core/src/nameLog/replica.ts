@@ -101,7 +101,7 @@ export interface Envelope {
   readonly message: Message;
 }
 
-/** The state of `rest.ts`. */
+/** The state of `sleep.ts`. */
 interface SleepState {
   /** The last reading of the program's clock. */
   realClockMs: number;

@@ -19,9 +19,9 @@ import {
   sendWhenStored,
   stepDown,
 } from './replica.ts';
-import { isIdle, missesSleepingLeader, recordActivity, renewSleep } from './rest.ts';
 import { recordVoterProgress } from './rollback.ts';
 import { isSamePosition } from './rows.ts';
+import { isIdle, missesSleepingLeader, recordActivity, renewSleep } from './sleep.ts';
 import { onLead, onVote, voteIfReady } from './voting.ts';
 
 /** Handles one message. The handlers see only messages of the replica's current term. */

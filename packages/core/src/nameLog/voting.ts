@@ -5,8 +5,8 @@ import { checkEntry } from './checkEntry.ts';
 import { campaignAgain } from './election.ts';
 import type { Message } from './messages.ts';
 import { followers, isUnconfirmed, type Replica, send, sendWhenStored } from './replica.ts';
-import { isIdle } from './rest.ts';
 import { isSamePosition, votersIn } from './rows.ts';
+import { isIdle } from './sleep.ts';
 import { isQuorum, isVoter } from './voters.ts';
 
 /** Makes this replica follow the sender as leader, unless the sender lacks an entry that this replica has applied. */

@@ -4,13 +4,13 @@
 
 import { covers, type Prefix, parseCidr, prefixOf } from '../address/index.ts';
 import type { MemberId, NetworkId } from '../crypto/types.ts';
-import { addedRoots, additionIn } from '../entries/addition.ts';
-import { recordId } from '../entries/names.ts';
+import { recordId } from '../entries/idsAndSignatures.ts';
+import { addedRoots, additionIn } from '../entries/poolAddition.ts';
 import type { RecordBody, RecordId, SignedRecord } from '../entries/types.ts';
 import { appended } from '../shortLists.ts';
 import { BaseVersions } from './base.ts';
 import { needsCertificate, type Verdict, verdictOf } from './lineage.ts';
-import { MultiMap } from './lists.ts';
+import { MultiMap } from './multiMap.ts';
 import { emptyList, linkPredecessor, linkWaiters, type Owner, RecordState } from './partition.ts';
 import type { Partitions } from './pools.ts';
 import type { BaseRecord } from './types.ts';

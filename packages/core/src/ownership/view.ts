@@ -15,7 +15,7 @@ import {
   prefixOf,
 } from '../address/index.ts';
 import type { MemberId, NetworkId } from '../crypto/types.ts';
-import { additionIn } from '../entries/addition.ts';
+import { additionIn } from '../entries/poolAddition.ts';
 import type { RecordBody, RecordId, RecordKind, SignedRecord } from '../entries/types.ts';
 import { Changes, ownershipOf } from './changes.ts';
 import { compareText, contendersOf, Equivocations, equivocates } from './equivocations.ts';
@@ -24,7 +24,6 @@ import type { Owner, RecordState } from './partition.ts';
 import { Placement } from './placement.ts';
 import { Partitions } from './pools.ts';
 import { type Certified, Records } from './records.ts';
-import { rebuildTrees, sortByVersion, UpheldRecords, upholdAll } from './standing.ts';
 import type {
   Added,
   BaseRecord,
@@ -36,6 +35,7 @@ import type {
   ViewBase,
   ViewChange,
 } from './types.ts';
+import { rebuildTrees, sortByVersion, UpheldRecords, upholdAll } from './upheldRecords.ts';
 
 /** The format tag at the start of a view's canonical encoding. Replicas with the same records must encode alike. */
 const tag = 'hedgerow/view/1';

@@ -9,10 +9,10 @@
 import type { MemberId } from '../crypto/types.ts';
 import type { Change } from '../estate/changes.ts';
 import type { Guardian, GuardianSet } from '../estate/types.ts';
+import type { AcceptorDecision, AcceptorRecord } from './acceptorAnswers.ts';
 import { seedBallot } from './ballot.ts';
 import type { Cell, Rules } from './cell.ts';
-import { handleRequest } from './judge.ts';
-import type { AcceptorDecision, AcceptorRecord } from './judgement.ts';
+import { handleRequest } from './handleRequest.ts';
 import type { Answer, Ask } from './messages.ts';
 import type { Ballot } from './types.ts';
 

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { fakeSigner, fakeVerify } from '../crypto/index.ts';
-import { recordId, signRecord } from '../entries/names.ts';
+import { recordId, signRecord } from '../entries/idsAndSignatures.ts';
 import type { RecordBody, SignedRecord, SignedRegister } from '../entries/types.ts';
 import type { GuardianSet } from '../estate/types.ts';
 import { digestOfHead } from './estateRules.ts';

@@ -14,8 +14,8 @@ import type { MemberId, NetworkId } from '../crypto/types.ts';
 import type { GiveUpOrder, GiveUpTrust } from '../entries/order.ts';
 import type { SignedEntry, SignedRecord, SignedRegister } from '../entries/types.ts';
 import type { Guardian, GuardianSet } from '../estate/types.ts';
+import { internString } from '../intern.ts';
 import { getOrCompute } from '../memoized.ts';
-import { internString } from '../sharedText.ts';
 import { appended } from '../shortLists.ts';
 import {
   type Certificate,

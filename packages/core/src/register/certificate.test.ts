@@ -3,7 +3,7 @@ import { encode } from 'cborg';
 import { describe, expect, it } from 'vitest';
 import { fakeSigner, fakeVerify } from '../crypto/index.ts';
 import { maxCertificateBytes } from '../entries/entryShape.ts';
-import { recordId, signRecord } from '../entries/names.ts';
+import { recordId, signRecord } from '../entries/idsAndSignatures.ts';
 import type { RecordBody } from '../entries/types.ts';
 import { type Estate, firstEstate, type GuardianSet } from '../estate/index.ts';
 import {

@@ -8,7 +8,7 @@ import { decode, encode } from 'cborg';
 import * as z from 'zod';
 import type { MemberId, NetworkId, Verify } from '../crypto/types.ts';
 import { maxCertificateBytes } from '../entries/entryShape.ts';
-import { recordId } from '../entries/names.ts';
+import { recordId } from '../entries/idsAndSignatures.ts';
 import type { GiveUpOrder } from '../entries/order.ts';
 import type { RecordBody, RecordId } from '../entries/types.ts';
 import type { Estate, GuardianSet } from '../estate/types.ts';

@@ -1,7 +1,7 @@
 // What a certificate cannot prove, even if Byzantine guardians have signed it.
 import { expect, it } from 'vitest';
 import { fakeSigner, fakeVerify } from '../crypto/index.ts';
-import { recordId } from '../entries/names.ts';
+import { recordId } from '../entries/idsAndSignatures.ts';
 import type { RecordBody } from '../entries/types.ts';
 import { certificateOf, setOf } from './fixtures.ts';
 import { digestOfHead, isCertified, statementBytes, vouchesFor } from './index.ts';

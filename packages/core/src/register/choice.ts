@@ -1,6 +1,6 @@
 /**
  * Chooses the cell that a proposer must continue from: of those that a quorum's promises report, the one with the
- * highest ballot. A cell that its proposer was not entitled to propose never gets here (`grounds.ts`). A Byzantine
+ * highest ballot. A cell that its proposer was not entitled to propose never gets here (`justification.ts`). A Byzantine
  * guardian can still sign two cells under one ballot, and misreport its own state. Two rules handle that:
  *
  * 1. A guardian that signed two cells under one ballot is proven Byzantine, and its promise is ignored. The cell that

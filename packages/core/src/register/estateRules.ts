@@ -7,7 +7,7 @@
 import { encode } from 'cborg';
 import { concat, sha256Hex, utf8 } from '../crypto/bytes.ts';
 import type { MemberId, NetworkId, Signer, Verify } from '../crypto/types.ts';
-import { recordId } from '../entries/names.ts';
+import { recordId } from '../entries/idsAndSignatures.ts';
 import type { RecordId } from '../entries/types.ts';
 import { applyChange } from '../estate/change.ts';
 import type { Change } from '../estate/changes.ts';

@@ -1,7 +1,7 @@
 // Builds certificates for tests, with any voters and content, without running a register.
 import { fakeSigner } from '../crypto/index.ts';
 import type { MemberId, NetworkId, Signer } from '../crypto/types.ts';
-import { signRegister } from '../entries/names.ts';
+import { signRegister } from '../entries/idsAndSignatures.ts';
 import type { RecordId, SignedRegister } from '../entries/types.ts';
 import type { Guardian, GuardianSet } from '../estate/types.ts';
 import { type Certificate, encodeCertificate } from './certificate.ts';

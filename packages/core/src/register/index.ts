@@ -15,6 +15,7 @@ export {
   openAcceptor,
   silentHeartbeats,
 } from './acceptor.ts';
+export { type AcceptorRecord, isEquivocation } from './acceptorAnswers.ts';
 export {
   ballotAfter,
   compareBallots,
@@ -53,7 +54,6 @@ export {
   vouchedRecords,
 } from './estateRules.ts';
 export { type Candidate, chooseGuardians, manyZones } from './guardians.ts';
-export { type AcceptorRecord, isEquivocation } from './judgement.ts';
 export { isOnPath, type MerklePath, merklePath, merklePaths, merkleRoot } from './merkle.ts';
 export type {
   Accepted,

@@ -8,8 +8,8 @@
 
 import type { MemberId } from '../crypto/types.ts';
 import type { Guardian, GuardianSet } from '../estate/types.ts';
+import { internString } from '../intern.ts';
 import { getOrCompute } from '../memoized.ts';
-import { internString } from '../sharedText.ts';
 import { inserted } from '../shortLists.ts';
 import { compareStrings } from './ballot.ts';
 import { computeSetText, guardianKey } from './quorum.ts';

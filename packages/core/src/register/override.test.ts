@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { fakeSigner, fakeVerify } from '../crypto/index.ts';
-import { recordId, signRecord, signRegister } from '../entries/names.ts';
+import { recordId, signRecord, signRegister } from '../entries/idsAndSignatures.ts';
 import { type GiveUpOrder, signGiveUp } from '../entries/order.ts';
 import type { RecordBody, SignedRegister } from '../entries/types.ts';
 import { certificateOf, proofOf, setOf } from './fixtures.ts';

@@ -11,7 +11,7 @@
 import { encode } from 'cborg';
 import { concat, utf8 } from '../crypto/bytes.ts';
 import type { MemberId, NetworkId, Signer } from '../crypto/types.ts';
-import { recordId } from '../entries/names.ts';
+import { recordId } from '../entries/idsAndSignatures.ts';
 import { type GiveUpOrder, type GiveUpTrust, isGiveUpOrdered } from '../entries/order.ts';
 import type { RecordBody, RecordId } from '../entries/types.ts';
 import type { GuardianSet } from '../estate/types.ts';

@@ -9,7 +9,7 @@ import {
   selectPromises,
 } from './choice.ts';
 import { decideFrom, findEquivocation } from './decideFrom.ts';
-import { verifyJustification } from './grounds.ts';
+import { verifyJustification } from './justification.ts';
 import type { Answer, Proposal, Reading, Report } from './messages.ts';
 import type { DecidedCell, Promised, ProposerState, ProposerStep } from './proposerState.ts';
 import { guardianKey, quorumOf } from './quorum.ts';

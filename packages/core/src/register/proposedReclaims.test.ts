@@ -2,7 +2,7 @@
 import { encode } from 'cborg';
 import { describe, expect, it } from 'vitest';
 import { fakeSigner, fakeVerify } from '../crypto/index.ts';
-import { recordId, signRecord } from '../entries/names.ts';
+import { recordId, signRecord } from '../entries/idsAndSignatures.ts';
 import type { SignedRegister } from '../entries/types.ts';
 import { type Change, type Estate, type GuardianSet, reclaimBodies } from '../estate/index.ts';
 import { proofOf, setOf } from './fixtures.ts';

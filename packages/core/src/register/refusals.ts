@@ -1,8 +1,8 @@
 /** How a proposer handles refusals: it sends the missing data, raises its ballot, or reports the register as frozen. */
 import type { Guardian } from '../estate/types.ts';
+import { isEquivocation } from './acceptorAnswers.ts';
 import { capReportedCounter, sameBallot } from './ballot.ts';
 import type { Rules } from './cell.ts';
-import { isEquivocation } from './judgement.ts';
 import type { Answer, Equivocation } from './messages.ts';
 import type { ProposerEffect, ProposerState, ProposerStep } from './proposerState.ts';
 import { guardianKey, isGuardian, quorumOf } from './quorum.ts';

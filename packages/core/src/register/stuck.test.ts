@@ -1,7 +1,7 @@
 // A member's statement that it has lost its quorum, and the return of its register to one of its stores.
 import { describe, expect, it } from 'vitest';
 import { fakeSigner, fakeVerify } from '../crypto/index.ts';
-import { signRegister } from '../entries/names.ts';
+import { signRegister } from '../entries/idsAndSignatures.ts';
 import { signGiveUp } from '../entries/order.ts';
 import type { SignedRegister } from '../entries/types.ts';
 import {

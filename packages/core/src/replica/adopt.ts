@@ -19,7 +19,7 @@ import {
 import { isPinStatement, memberOfPins } from '../membership/pins.ts';
 import { setText } from '../register/quorum.ts';
 import { runToEnd, type Work } from '../work.ts';
-import { basePositions } from './basePlaces.ts';
+import { basePositions } from './basePositions.ts';
 import { type Content, OwnContent } from './content.ts';
 import { livingMembers, mustRetain } from './fold.ts';
 import { Log } from './log.ts';

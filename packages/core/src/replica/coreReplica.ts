@@ -9,7 +9,7 @@ import type { Admissions } from '../membership/admissions.ts';
 import type { Levels } from '../membership/levels.ts';
 import type { Pins } from '../membership/pins.ts';
 import type { Pools } from '../membership/pools.ts';
-import type { Rulings } from '../membership/rulings.ts';
+import type { Rulings } from '../membership/resolutions.ts';
 import type { OwnershipView } from '../ownership/index.ts';
 import type { RegisterBook } from '../register/types.ts';
 import { type Refusal, refuse } from '../result.ts';

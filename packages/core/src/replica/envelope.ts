@@ -16,7 +16,7 @@ import {
 } from '../crypto/index.ts';
 import type { MemberId, NetworkId } from '../crypto/types.ts';
 import { maxEntryBytes, type RecordId } from '../entries/index.ts';
-import { internString } from '../sharedText.ts';
+import { internString } from '../intern.ts';
 import type { Place } from './types.ts';
 
 const clientTag = 'hedgerow/client/1';

@@ -27,7 +27,7 @@ import { isLevelEntry, memberOfLevel } from '../membership/levels.ts';
 import { isPinStatement } from '../membership/pins.ts';
 import { decodeProof } from '../register/index.ts';
 import type { Work } from '../work.ts';
-import { basePositions } from './basePlaces.ts';
+import { basePositions } from './basePositions.ts';
 import type { Content } from './content.ts';
 import { isRetiredIn, type Ledger } from './ledger.ts';
 import { Log } from './log.ts';

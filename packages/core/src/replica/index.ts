@@ -10,8 +10,8 @@ export {
   maxVectorBytes,
 } from '../deprecated.ts';
 export type { ReadAgain } from './bodies.ts';
+export { type Encoding, type Published, plainEncoding, yjsEncoding } from './byzantine.ts';
 export { clientIdOf } from './envelope.ts';
-export { type Encoding, type Published, plainEncoding, yjsEncoding } from './hostile.ts';
 export { createLedger, type Ledger, type LedgerOptions } from './ledger.ts';
 export { isFull } from './limits.ts';
 export {

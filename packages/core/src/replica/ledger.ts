@@ -16,7 +16,7 @@ import { Admissions, type TrustRoots } from '../membership/admissions.ts';
 import { checkpointLevel, isLevelEntry, Levels } from '../membership/levels.ts';
 import { isPinEntry, Pins } from '../membership/pins.ts';
 import { Pools } from '../membership/pools.ts';
-import { Rulings } from '../membership/rulings.ts';
+import { Rulings } from '../membership/resolutions.ts';
 import type { Genesis } from '../membership/types.ts';
 import { createView, type OwnershipView, type ViewChange } from '../ownership/index.ts';
 import { createRegisterBook, decodeProof, type RegisterBook } from '../register/index.ts';

@@ -7,11 +7,11 @@ import { type Refusal, type Result, refuse } from '../result.ts';
 import { ReplicaCore, type Stored } from './core.ts';
 import { acceptedResult, CoreReplica, rejectedResult } from './coreReplica.ts';
 import { clientIdOf } from './envelope.ts';
-import { checkSigned } from './gate.ts';
 import type { Ledger } from './ledger.ts';
 import { maxUpdateEntries } from './limits.ts';
 import type { Packer } from './outgoing.ts';
 import type { Place, PlainUpdate, PlainVector, Received, Sender, Update, Vector } from './types.ts';
+import { checkSigned } from './validation.ts';
 
 /** The size that `diff` assumes for each entry: about what a record takes in the Yjs replica. */
 const nominalEntryBytes = 700;

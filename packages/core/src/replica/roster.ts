@@ -1,7 +1,7 @@
 // The members' latest announcements, and which members have not left or been forgotten. The lists are updated per
 // entry, so that frequent joins and departures do not each scan all past members.
 import type { MemberId } from '../crypto/types.ts';
-import { memberEntryId } from '../entries/names.ts';
+import { memberEntryId } from '../entries/idsAndSignatures.ts';
 import type { MemberBody, RecordId, SignedEntry } from '../entries/types.ts';
 import type { Ledger } from './ledger.ts';
 

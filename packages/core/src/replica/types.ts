@@ -6,7 +6,7 @@ import type { Admissions } from '../membership/admissions.ts';
 import type { Levels } from '../membership/levels.ts';
 import type { Pins } from '../membership/pins.ts';
 import type { Pools } from '../membership/pools.ts';
-import type { Rulings } from '../membership/rulings.ts';
+import type { Rulings } from '../membership/resolutions.ts';
 import type { OwnershipView, ViewChange } from '../ownership/types.ts';
 import type { RegisterBook } from '../register/types.ts';
 import type { Refusal } from '../result.ts';

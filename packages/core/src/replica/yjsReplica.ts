@@ -12,7 +12,6 @@ import { Bodies, DocPosition, notEvicted, type ReadAgain, readOrFallback } from 
 import { ReplicaCore } from './core.ts';
 import { acceptedResult, CoreReplica, rejectedResult } from './coreReplica.ts';
 import { clientIdOf, positionKey, wrapInEnvelope } from './envelope.ts';
-import { checkSigned, decodeTrusted, type ValidationRules, validateStructs } from './gate.ts';
 import type { Ledger } from './ledger.ts';
 import { defaultDiffBytes, maxKeyBytes, maxUpdateBytes, maxUpdateEntries } from './limits.ts';
 import {
@@ -25,6 +24,7 @@ import {
 } from './loading.ts';
 import type { Packer } from './outgoing.ts';
 import type { Place, Portion, Received, Sender, Update, Vector } from './types.ts';
+import { checkSigned, decodeTrusted, type ValidationRules, validateStructs } from './validation.ts';
 import { decodeUpdate, decodeVector, encodeUpdate, encodeVector, type Struct } from './wire.ts';
 
 // The Yjs replica publishes each entry in an envelope that this node signs, at the next position of its own log.

@@ -10,7 +10,7 @@ import {
 import type { BlockReport } from '../../src/contract/addresses.ts';
 import type { Block } from '../map/scene.ts';
 import type { Cell } from '../paint/picture.ts';
-import { fetchJson } from './ask.ts';
+import { fetchJson } from './fetchJson.ts';
 
 /** The refresh interval, the share of the agent's time that requests may take, and the longest pause between them. */
 const [maxAgeMs, maxAgentTimeShare, maxPauseMs] = [2000, 0.02, 3000];

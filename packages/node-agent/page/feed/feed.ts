@@ -12,7 +12,7 @@ import {
 } from '../../src/api/map/snapshot.ts';
 import type { JournalEntry } from '../../src/contract/journal.ts';
 import type { ReportedUsage } from '../../src/contract/status.ts';
-import type { UsageReport } from '../map/others.ts';
+import type { UsageReport } from '../map/reportedUsage.ts';
 import { parseReport } from './reports.ts';
 
 /** A recent transfer, and the time until which the map highlights it. */

@@ -1,8 +1,8 @@
 /** Searches the allocations of all nodes, page by page, until there are enough to show. */
 import { useEffect, useState } from 'preact/hooks';
+import { missingMemberText } from '../../src/contract/clusterTexts.ts';
 import type { AddressPage, ClusterAddress } from '../../src/contract/clusterView.ts';
-import { missingMemberText } from '../../src/contract/clusterWords.ts';
-import { fetchJson } from './ask.ts';
+import { fetchJson } from './fetchJson.ts';
 
 const [minMatches, debounceMs] = [8, 300];
 

@@ -3,7 +3,7 @@ import type { MemberId } from '@hedgerow/core/crypto';
 import type { MemberRow, Snapshot } from '../../src/api/map/snapshot.ts';
 import type { ClusterAddress, MissingMember } from '../../src/contract/clusterView.ts';
 import { probeNetwork, tunnelNetwork } from '../../src/support/holderNames.ts';
-import { nameOf } from '../words/names.ts';
+import { nameOf } from '../text/names.ts';
 import type { Listing } from './listing.ts';
 
 /** A container or a durable name, with all its addresses. */

@@ -2,12 +2,12 @@
 import type { MemberId } from '@hedgerow/core/crypto';
 import { useEffect, useMemo, useRef } from 'preact/hooks';
 import type { Snapshot } from '../../src/api/map/snapshot.ts';
+import { missingMemberText } from '../../src/contract/clusterTexts.ts';
 import type { ClusterAddress } from '../../src/contract/clusterView.ts';
-import { missingMemberText } from '../../src/contract/clusterWords.ts';
 import { formatList, plural } from '../../src/support/text.ts';
 import { Swatch } from '../panels/swatch.tsx';
+import { nameOf } from '../text/names.ts';
 import type { MapSelection } from '../types.ts';
-import { nameOf } from '../words/names.ts';
 import { HolderList } from './holderList.tsx';
 import { type Holder, type Host, hostsOf, isDown } from './hosts.ts';
 import { type Listing, noListing } from './listing.ts';

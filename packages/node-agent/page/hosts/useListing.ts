@@ -1,7 +1,7 @@
 /** Lists the cluster's allocations again and again while the page shows them. */
 import { useEffect, useState } from 'preact/hooks';
 import type { AddressPage } from '../../src/contract/clusterView.ts';
-import { fetchJson } from '../feed/ask.ts';
+import { fetchJson } from '../feed/fetchJson.ts';
 import { type Listing, listingOf, noListing } from './listing.ts';
 
 /** The pause between rounds grows with the cluster: on average, a page asks for at most 2 hosts and 200 rows a second. */

@@ -2,7 +2,7 @@
 import { isVisible, mapToScreen } from '../map/camera.ts';
 import type { Rect } from '../map/hilbert.ts';
 import { type Block, cellRects } from '../map/scene.ts';
-import { overlayColour } from './look.ts';
+import { overlayColour } from './mapStyle.ts';
 import { belowLabel } from './names.ts';
 import type { Cell, Picture } from './picture.ts';
 

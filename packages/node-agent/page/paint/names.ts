@@ -4,8 +4,8 @@ import { mapToScreen, type Size, screenToMap, sideLength } from '../map/camera.t
 import { prefixAt, type Rect, rectOf } from '../map/hilbert.ts';
 import { placeLabel } from '../map/labels.ts';
 import { areasAt, type Block } from '../map/scene.ts';
-import { usageText } from '../words/place.ts';
-import { overlayColour } from './look.ts';
+import { usageText } from '../text/prefixText.ts';
+import { overlayColour } from './mapStyle.ts';
 import type { Picture, VisibleArea } from './picture.ts';
 
 /** In pixels: the width and height that an area needs for a name, and the side that a block needs for its prefix. */

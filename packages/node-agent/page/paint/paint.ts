@@ -3,7 +3,7 @@ import { isVisible, mapToScreen } from '../map/camera.ts';
 import { colourOf } from '../map/colours.ts';
 import { type Rect, rectOf } from '../map/hilbert.ts';
 import { paintBlocks } from './blocks.ts';
-import { overlayColour } from './look.ts';
+import { overlayColour } from './mapStyle.ts';
 import { paintNames } from './names.ts';
 import type { Picture, VisibleArea } from './picture.ts';
 

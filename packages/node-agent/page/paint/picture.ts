@@ -5,7 +5,7 @@ import type { Frame, Size, Transform } from '../map/camera.ts';
 import type { Colours } from '../map/colours.ts';
 import type { Rect } from '../map/hilbert.ts';
 import type { Area, Block, Scene } from '../map/scene.ts';
-import type { MapStyle } from './look.ts';
+import type { MapStyle } from './mapStyle.ts';
 
 /** One frame of the map. */
 export interface Picture {

@@ -3,8 +3,7 @@ import { bitsOf, type Prefix } from '@hedgerow/core/address';
 import type { MemberId } from '@hedgerow/core/crypto';
 import type { Snapshot } from '../../src/api/map/snapshot.ts';
 import { areasAt, usedAddressCount } from '../map/scene.ts';
-import type { MapProps } from '../types.ts';
-import { nameOf } from '../words/names.ts';
+import { nameOf } from '../text/names.ts';
 import {
   blockAt,
   blocksIn,
@@ -12,7 +11,8 @@ import {
   prefixText,
   totalUsageText,
   usageText,
-} from '../words/place.ts';
+} from '../text/prefixText.ts';
+import type { MapProps } from '../types.ts';
 import { Age } from './age.tsx';
 import { AllHolders, OneHolder } from './holders.tsx';
 import { Swatch } from './swatch.tsx';

@@ -3,8 +3,8 @@ import { prefixOf } from '@hedgerow/core/address';
 import { riskOf } from '@hedgerow/core/internal/diagnostics';
 import type { Snapshot } from '../../src/api/map/snapshot.ts';
 import type { JournalEntry } from '../../src/contract/journal.ts';
-import type { SearchResult } from '../words/find.ts';
-import { clockText } from '../words/names.ts';
+import type { SearchResult } from '../text/find.ts';
+import { clockText } from '../text/names.ts';
 
 interface Props {
   readonly entries: readonly JournalEntry[];

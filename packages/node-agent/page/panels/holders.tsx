@@ -1,8 +1,8 @@
 /** Shows the holders in a block of this node, or the holder of one address on any node. */
 import type { BlockReport } from '../../src/contract/addresses.ts';
+import { missingMemberText } from '../../src/contract/clusterTexts.ts';
 import type { ClusterAddressDetail } from '../../src/contract/clusterView.ts';
-import { missingMemberText } from '../../src/contract/clusterWords.ts';
-import { useFetch } from '../feed/ask.ts';
+import { useFetch } from '../feed/fetchJson.ts';
 import type { Block } from '../map/scene.ts';
 
 export function AllHolders({ block }: { readonly block: Block }) {

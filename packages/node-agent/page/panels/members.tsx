@@ -3,8 +3,8 @@ import type { MemberId } from '@hedgerow/core/crypto';
 import { useMemo } from 'preact/hooks';
 import type { MemberRow, Snapshot } from '../../src/api/map/snapshot.ts';
 import { type Scene, sharesOf, usedAddressCount } from '../map/scene.ts';
+import { nameOf, percentText } from '../text/names.ts';
 import type { MapSelection } from '../types.ts';
-import { nameOf, percentText } from '../words/names.ts';
 import { Swatch } from './swatch.tsx';
 
 interface Props {

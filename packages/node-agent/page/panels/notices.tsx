@@ -4,7 +4,7 @@ import { adviceFor, waitingCatalogue } from '@hedgerow/core/internal/diagnostics
 import type { NoticeRow, Snapshot } from '../../src/api/map/snapshot.ts';
 import { plural } from '../../src/support/text.ts';
 import { furtherStepsHint, harmlessSteps } from '../../src/wording/outageSteps.ts';
-import { clockText, nameOf } from '../words/names.ts';
+import { clockText, nameOf } from '../text/names.ts';
 
 type Notice = Exclude<NoticeRow, { readonly kind: 'recovery' }> & { readonly risk?: string };
 type Plan = Extract<NoticeRow, { readonly kind: 'recovery' }>;

@@ -2,7 +2,7 @@
 import type { PinRow, Snapshot } from '../../src/api/map/snapshot.ts';
 import { formatList, plural } from '../../src/support/text.ts';
 import { pinAdvice } from '../../src/wording/pins.ts';
-import { nameOf } from '../words/names.ts';
+import { nameOf } from '../text/names.ts';
 
 /** The pins of more other hosts than this are folded away at first. */
 const maxExpandedPins = 4;

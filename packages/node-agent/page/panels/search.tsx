@@ -3,7 +3,7 @@ import { useRef, useState } from 'preact/hooks';
 import type { Snapshot } from '../../src/api/map/snapshot.ts';
 import { formatList } from '../../src/support/text.ts';
 import { useMatches } from '../feed/useMatches.ts';
-import { find, type SearchResult } from '../words/find.ts';
+import { find, type SearchResult } from '../text/find.ts';
 import { useKeys } from './useKeys.ts';
 
 interface Props {

@@ -2,7 +2,7 @@
 import { useEffect, useMemo, useRef, useState } from 'preact/hooks';
 import { retentionMs } from '../../src/api/map/history.ts';
 import type { HistoryData } from '../../src/api/map/snapshot.ts';
-import { clockText } from '../words/names.ts';
+import { clockText } from '../text/names.ts';
 
 interface Props {
   readonly past: HistoryData;

@@ -1,9 +1,9 @@
 /** How full the shown pool is on all nodes, as in `hedgerow pool ls`. */
 import { useEffect, useState } from 'preact/hooks';
+import { missingMemberText, totalLabels } from '../../src/contract/clusterTexts.ts';
 import type { PoolTotals } from '../../src/contract/clusterView.ts';
-import { missingMemberText, totalLabels } from '../../src/contract/clusterWords.ts';
 import { formatList } from '../../src/support/text.ts';
-import { useFetch } from '../feed/ask.ts';
+import { useFetch } from '../feed/fetchJson.ts';
 
 const refreshMs = 10_000;
 

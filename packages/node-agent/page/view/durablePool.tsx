@@ -1,13 +1,13 @@
 /** The address view of a pool with `durable=only`. It has no blocks to draw, so this lists its names. */
 import { useMemo } from 'preact/hooks';
+import { staleText } from '../../src/contract/clusterTexts.ts';
 import type { ClusterAddress } from '../../src/contract/clusterView.ts';
-import { staleText } from '../../src/contract/clusterWords.ts';
 import { plural } from '../../src/support/text.ts';
 import { HolderList } from '../hosts/holderList.tsx';
 import { holdersOf } from '../hosts/hosts.ts';
 import type { Listing } from '../hosts/listing.ts';
+import { prefixText } from '../text/prefixText.ts';
 import type { MapSelection } from '../types.ts';
-import { prefixText } from '../words/place.ts';
 
 interface Props {
   readonly pool: string;

@@ -4,8 +4,8 @@ import { useState } from 'preact/hooks';
 import { Age } from '../panels/age.tsx';
 import { Legend } from '../panels/legend.tsx';
 import { useKeys } from '../panels/useKeys.ts';
+import { blockAt, describePlace } from '../text/prefixText.ts';
 import type { MapProps, MapSelection } from '../types.ts';
-import { blockAt, describePlace } from '../words/place.ts';
 import type { MapView } from './mapView.ts';
 import { useMapView } from './useMapView.ts';
 

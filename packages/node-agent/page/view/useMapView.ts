@@ -4,10 +4,10 @@ import type { RefObject } from 'preact';
 import { useEffect, useMemo, useRef, useState } from 'preact/hooks';
 import { Cells } from '../feed/cells.ts';
 import { rectOf } from '../map/hilbert.ts';
-import { type MapStyle, readMapStyle } from '../paint/look.ts';
+import { type MapStyle, readMapStyle } from '../paint/mapStyle.ts';
 import type { Highlight } from '../paint/picture.ts';
+import { nameOf } from '../text/names.ts';
 import type { MapProps } from '../types.ts';
-import { nameOf } from '../words/names.ts';
 import { type MapContent, MapView } from './mapView.ts';
 
 const darkModeQuery = matchMedia('(prefers-color-scheme: dark)');

@@ -5,8 +5,8 @@ export { authorityKeyPath } from '../store/index.ts';
 export { createAgent } from './createAgent.ts';
 export { renewMember } from './operations/members.ts';
 export { reconnectAtStart } from './operations/reconnect.ts';
-export type { Born } from './setup/born.ts';
 export { acceptRestart } from './setup/containerNode.ts';
+export type { Born } from './setup/createMember.ts';
 export {
   type Founded,
   foundingPath,
@@ -15,6 +15,8 @@ export {
   initWithKey,
   resolveStagedCluster,
 } from './setup/initCluster.ts';
+export { joinCluster } from './setup/joinCluster.ts';
+export { openLossHandler } from './setup/openLoss.ts';
 export {
   archiveMember,
   findStoredMember,
@@ -22,6 +24,4 @@ export {
   joinAsNewMember,
   liveContainerNames,
   liveHolders,
-} from './setup/joinAnew.ts';
-export { joinCluster } from './setup/joinCluster.ts';
-export { openLossHandler } from './setup/openLoss.ts';
+} from './setup/rejoin.ts';

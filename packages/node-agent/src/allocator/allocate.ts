@@ -50,7 +50,7 @@ import {
   poolForRequests,
   type Refused,
   refuseWithAdvice,
-} from './ground.ts';
+} from './context.ts';
 import { createRequester, sleepOnTicket, type WatchedTicket } from './ticket.ts';
 
 /**

@@ -15,8 +15,8 @@ import type { Allocator, AllocatorOptions } from '../contract/allocator.ts';
 import { checkAbsolute } from '../support/absolute.ts';
 import { warnOfUnknown } from '../support/unknownOptions.ts';
 import { allocate, allocateOptions } from './allocate.ts';
-import { type AllocatorContext, nodeHost } from './ground.ts';
-import { holderOf, list, locate, poolInfos, probe, release } from './held.ts';
+import { holderOf, list, locate, poolInfos, probe, release } from './allocations.ts';
+import { type AllocatorContext, nodeHost } from './context.ts';
 import { createRequester, sleepOnTicket } from './ticket.ts';
 
 /**

@@ -5,8 +5,8 @@ import {
   readPreviousAddress,
   rememberHolder,
 } from '@hedgerow/core/internal/previous';
-import { type AllocatorContext, nodeHost, openRunDir } from './ground.ts';
-import { locate } from './held.ts';
+import { locate } from './allocations.ts';
+import { type AllocatorContext, nodeHost, openRunDir } from './context.ts';
 
 /** The previous addresses of the containers of one network. */
 export class PreviousNames {

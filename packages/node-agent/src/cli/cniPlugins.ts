@@ -5,7 +5,7 @@ import { dirname, join, resolve } from 'node:path';
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { listDirectory } from '../support/files.ts';
 import { readInputText } from '../support/inputFile.ts';
-import { installFile } from './placeFile.ts';
+import { installFile } from './installFile.ts';
 
 /** The host on which CNI plugins are installed. */
 interface Host {

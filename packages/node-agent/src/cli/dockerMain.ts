@@ -8,9 +8,9 @@ import {
   defaultEngineSocket,
   runDriver,
 } from '../integrations/docker/index.ts';
-import { defaultStateDir } from './config/places.ts';
+import { defaultStateDir } from './config/paths.ts';
+import { isDefaultStart } from './defaultStart.ts';
 import { processIo, writeLine } from './io.ts';
-import { isDefaultStart } from './plainStart.ts';
 
 const stderr = 2;
 

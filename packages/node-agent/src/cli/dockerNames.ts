@@ -1,6 +1,7 @@
 /** Docker 28 and older tell the driver only a container's MAC address, so commands ask this host's Docker for the name. */
+
+import { defaultEngineSocket } from '../integrations/docker/defaults.ts';
 import { readAllNetworks } from '../integrations/docker/engine.ts';
-import { defaultEngineSocket } from '../integrations/docker/places.ts';
 
 type Row = { readonly container: string; readonly pod?: string };
 

@@ -2,7 +2,7 @@
 import type { Result } from '@hedgerow/core';
 import type { Pool } from '@hedgerow/core/pool';
 import { createInvitation, makeToken } from '../agent/operations/tokens.ts';
-import { tokenDialAddresses } from '../host/machine/told.ts';
+import { tokenDialAddresses } from '../host/machine/announcement.ts';
 import { type TokenWish, tokenText } from '../identity/token/index.ts';
 import { openState } from '../store/index.ts';
 import type { Config } from './config/index.ts';

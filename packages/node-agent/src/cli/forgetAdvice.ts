@@ -10,7 +10,7 @@ import type { ForgetReport } from '../contract/departures.ts';
 import { nameOrId } from '../support/text.ts';
 import { forceCommand, keyLostText } from '../wording/removals.ts';
 import type { CallerContext, CommandContext } from './commands/types.ts';
-import { mountedKeyFile } from './config/places.ts';
+import { mountedKeyFile } from './config/paths.ts';
 import { runbookPath } from './manual.ts';
 
 /** Every message about a force-forget includes this on a host that lacks the authority key. */

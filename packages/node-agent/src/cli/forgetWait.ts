@@ -4,7 +4,7 @@ import { ok, type Result } from '@hedgerow/core';
 import { callAgent } from '../api/index.ts';
 import type { ForgetReport } from '../contract/departures.ts';
 import { nameOrId, timeText } from '../support/text.ts';
-import { waitFor } from './ask.ts';
+import { waitFor } from './agentCalls.ts';
 import type { CommandContext } from './commands/types.ts';
 import { readRoster } from './roster.ts';
 

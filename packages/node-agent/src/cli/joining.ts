@@ -7,7 +7,7 @@ import type { Agent } from '../agent/index.ts';
 import { fileErrorText } from '../support/fileErrorText.ts';
 import { readInputText } from '../support/inputFile.ts';
 import { type Config, parseDuration } from './config/index.ts';
-import { withFlagNames } from './inFlags.ts';
+import { withFlagNames } from './flagNames.ts';
 import type { Io } from './io.ts';
 
 /** Refusals that may clear without action, as when the network comes up, a sponsor starts or the token file appears. */

@@ -4,7 +4,7 @@ import { diagnosticKey } from '@hedgerow/core/internal/diagnostics';
 import { callAgent } from '../api/index.ts';
 import type { LeaveReport } from '../contract/departures.ts';
 import { probeNetwork, tunnelNetwork } from '../support/holderNames.ts';
-import { waitFor } from './ask.ts';
+import { waitFor } from './agentCalls.ts';
 import type { CallerContext } from './commands/types.ts';
 
 type Reason = LeaveReport['waiting'][number];

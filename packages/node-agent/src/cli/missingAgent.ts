@@ -2,7 +2,7 @@
 import type { Refusal } from '@hedgerow/core';
 import { defaultRunDir } from '@hedgerow/core/claims';
 import type { Config } from './config/index.ts';
-import { defaultStateDir } from './config/places.ts';
+import { defaultStateDir } from './config/paths.ts';
 import type { Host } from './system/host.ts';
 import { hasLostState, lostStateText } from './system/lostState.ts';
 

@@ -2,7 +2,7 @@
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { callAgent } from '../api/index.ts';
 import type { Status } from '../contract/status.ts';
-import { badTimeout, type OnWait, waitFor } from './ask.ts';
+import { badTimeout, type OnWait, waitFor } from './agentCalls.ts';
 import { parseDuration } from './config/index.ts';
 
 /** The most reasons to print for a node that is not ready. There can be one for each peer. */

@@ -6,7 +6,7 @@ import { callAgent } from '../api/index.ts';
 import type { ReconnectReport } from '../contract/tokens.ts';
 import { detach } from '../support/bugs.ts';
 import { readInputText } from '../support/inputFile.ts';
-import { retryAcrossRestart } from './ask.ts';
+import { retryAcrossRestart } from './agentCalls.ts';
 import type { CallerContext } from './commands/types.ts';
 
 /** How long to wait for an agent that has locked its database, but does not answer yet. */

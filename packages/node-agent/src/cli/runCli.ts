@@ -2,11 +2,11 @@
 import { type Command, CommanderError } from 'commander';
 import { checkAgentVersion } from '../api/index.ts';
 import { printableText } from '../support/text.ts';
-import { printRefusal, rejoinSplitTokens, wantsJson, withoutTokens } from './answer.ts';
 import type { CommandSpec } from './commands/types.ts';
 import { exitCodes } from './exitCodes.ts';
 import type { Io } from './io.ts';
 import { loadCommandConfig } from './options.ts';
+import { printRefusal, rejoinSplitTokens, wantsJson, withoutTokens } from './output.ts';
 import { createProgram, UsageError } from './program.ts';
 
 /** Runs the command line `args` (without node and script) and resolves to the exit code. */

@@ -1,7 +1,7 @@
 /** Starts an embedded agent together with the servers that its options ask for. */
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { defaultRunDir } from '@hedgerow/core/claims';
-import { createEventBuffer } from '../agent/runtime/outlet.ts';
+import { createEventBuffer } from '../agent/runtime/eventBuffer.ts';
 import type { ApiServer } from '../api/server.ts';
 import type { Agent, AgentOptions } from '../contract/agent.ts';
 import { mkdirDurably } from '../support/disk.ts';

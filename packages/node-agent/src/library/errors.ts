@@ -1,7 +1,7 @@
 /** Maps the agent's open set of error codes to the closed set of `IpamErrorCode`. */
 import { type Result, refuse } from '@hedgerow/core';
 import type { IpamErrorCode, IpamResult } from '../contract/ipam.ts';
-import { rewordForLibrary } from '../wording/inCalls.ts';
+import { rewordForLibrary } from '../wording/libraryAdvice.ts';
 
 /** Each public code, with the other codes of the agent that it stands for. */
 export const errorCodes: Readonly<Record<IpamErrorCode, readonly string[]>> = {

@@ -10,7 +10,7 @@ import { refuseAborted } from './errors.ts';
 import { joinOrFound } from './firstStart.ts';
 import { becomeOperator } from './invitation.ts';
 import type { Settings } from './options.ts';
-import { withStartLock } from './soleStart.ts';
+import { withStartLock } from './startLock.ts';
 import { type RunningMember, startMember } from './startMember.ts';
 import { termsFor } from './terms.ts';
 import { waitForGuardians } from './untilGuarded.ts';

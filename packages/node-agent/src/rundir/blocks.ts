@@ -30,7 +30,7 @@ import {
 } from '@hedgerow/core/claims';
 import type { Input } from '@hedgerow/core/cluster';
 import type { HandoverRole } from '@hedgerow/core/internal/nameFiles';
-import type { BlockJournal, BlockPhase } from './blockNotes.ts';
+import type { BlockJournal, BlockPhase } from './blockJournal.ts';
 
 /** One block of one pool. */
 export interface BlockRef {

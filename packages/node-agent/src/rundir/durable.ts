@@ -47,7 +47,7 @@ import {
 import type { AddressReport } from '../contract/addresses.ts';
 import { checkHolderName, labelToName, nameToLabel } from '../support/holderNames.ts';
 import { stepsPerTurn } from '../support/turns.ts';
-import type { NoteStore } from './blockNotes.ts';
+import type { NoteStore } from './blockJournal.ts';
 import type { BlockContext, BlockRef } from './blocks.ts';
 import { VacatedBlocks } from './vacatedBlocks.ts';
 

@@ -1,8 +1,8 @@
 export { absentRunDirectory, noBootId } from './absent.ts';
-export { drainAddTimings, stopAddTimings } from './addNotes.ts';
+export { drainAddTimings, stopAddTimings } from './addTimings.ts';
 export { auditSteps } from './allocationAudit.ts';
 export { AllocationLog } from './allocationLog.ts';
-export { readBlockJournal } from './blockNotes.ts';
+export { readBlockJournal } from './blockJournal.ts';
 export { DurableAddresses } from './durable.ts';
 export { clearReasons, type Readiness } from './heartbeat.ts';
 export type { AddressInBlock } from './holder.ts';

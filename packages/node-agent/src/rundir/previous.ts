@@ -24,7 +24,7 @@ import { parseAddressName } from '@hedgerow/core/internal/scans';
 import type { Pool } from '@hedgerow/core/pool';
 import { probeNetwork, tunnelNetwork } from '../support/holderNames.ts';
 import type { Steps } from '../support/turns.ts';
-import type { NoteStore } from './blockNotes.ts';
+import type { NoteStore } from './blockJournal.ts';
 import type { AddressInBlock } from './holder.ts';
 
 /**

@@ -19,8 +19,9 @@ import type { GcReport } from '../contract/addresses.ts';
 import { machineNamespaces, type Namespaces, scanAddresses } from '../host/leaks/index.ts';
 import { detach } from '../support/bugs.ts';
 import { oncePerTurn } from '../support/turns.ts';
-import { type NoteStore, readBlockJournal } from './blockNotes.ts';
+import { type NoteStore, readBlockJournal } from './blockJournal.ts';
 import type { BlockContext, BlockRef } from './blocks.ts';
+import { createLayout, type Layout, maintainLayout } from './directoryLayout.ts';
 import type { DurableAddresses } from './durable.ts';
 import {
   createHeartbeat,
@@ -29,7 +30,6 @@ import {
   type Readiness,
 } from './heartbeat.ts';
 import { type BlockKeeper, createBlockKeeper, type KeeperEvent } from './keeper.ts';
-import { createLayout, type Layout, maintainLayout } from './layOut.ts';
 import { createLossHandler, type LossHandler, type LossOptions } from './loss.ts';
 import { removeOldBoots } from './oldBoots.ts';
 import { readBootId, readUptimeSeconds, rootProblem } from './prepareRoot.ts';

@@ -6,7 +6,7 @@ import { ok, type Result, refuse } from '@hedgerow/core';
 import type { Files } from '@hedgerow/core/claims';
 import type { Pool } from '@hedgerow/core/pool';
 import type { AddressScan, Namespaces } from '../host/leaks/index.ts';
-import type { NoteStore } from './blockNotes.ts';
+import type { NoteStore } from './blockJournal.ts';
 import { nodeFiles } from './nodeFiles.ts';
 import { createRunDirectory, type RunDirectory, type RunEvent } from './runDirectory.ts';
 

@@ -14,7 +14,7 @@ import { ok, refuse } from '@hedgerow/core';
 import { keepDiskSpace, openForSyncs, type SyncedFile, whileRenamed } from '../support/disk.ts';
 import { syncTimes } from '../support/timings.ts';
 import { guardWrites, type StorageResult, transactUnsynced, tryStorage } from './database.ts';
-import type { WalMonitor } from './logWitness.ts';
+import type { WalMonitor } from './walMonitor.ts';
 import { isLogLong, logPath, maxLogPages } from './writeAheadLog.ts';
 
 interface Files {

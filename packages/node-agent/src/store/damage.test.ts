@@ -23,7 +23,7 @@ import {
   type Store,
 } from './index.ts';
 import { createNoteMethods } from './notes.ts';
-import { rowChecksums } from './rowSums.ts';
+import { rowChecksums } from './rowChecksums.ts';
 import { codeOf, contents, key, otherKey, persistNames, TestStores } from './testStores.ts';
 import { createTokenMethods } from './tokens.ts';
 import { checkpointRow, updateLog } from './updateLog.ts';

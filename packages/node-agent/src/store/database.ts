@@ -6,7 +6,7 @@ import { ok, type Refusal, type Result, refuse } from '@hedgerow/core';
 import { replaceThisHostAdvice } from '@hedgerow/core/internal/diagnostics';
 import { syncTimes } from '../support/timings.ts';
 import { isManagedByUp } from '../support/upHost.ts';
-import { CorruptionError, defineRowSum } from './rowSums.ts';
+import { CorruptionError, defineRowSum } from './rowChecksums.ts';
 
 /** The codes of a failed database operation. */
 export type StorageFault =

@@ -7,7 +7,7 @@ export { newStoreId } from './meta.ts';
 export { archiveDamagedState, type DamagedState, damagedState, moveState } from './moveState.ts';
 export { importedNameNote } from './notes.ts';
 export { repeatedOverrides, storeOverrides } from './overrides.ts';
-export { isDiskFull } from './room.ts';
+export { isDiskFull } from './preallocation.ts';
 export { exportedSchema, readSchemaVersion, v010Schema } from './schema.ts';
 export {
   authorityKeyPath,

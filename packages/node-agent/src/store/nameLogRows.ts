@@ -3,7 +3,7 @@ import type { DatabaseSync } from 'node:sqlite';
 import { detach } from '../support/bugs.ts';
 import type { BackgroundWriter } from './backgroundWriter.ts';
 import { tryStorage } from './database.ts';
-import { assertIntact, selectChecked } from './rowSums.ts';
+import { assertIntact, selectChecked } from './rowChecksums.ts';
 import type { Store } from './types.ts';
 
 /** Creates the store's methods for the name log. */

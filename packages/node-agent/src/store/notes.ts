@@ -1,7 +1,7 @@
 // Notes: small named strings that must survive a crash, such as the block journal.
 import type { DatabaseSync } from 'node:sqlite';
 import { transactDurably, transactUnsynced, tryStorage } from './database.ts';
-import { assertIntact, selectChecked } from './rowSums.ts';
+import { assertIntact, selectChecked } from './rowChecksums.ts';
 import type { Store } from './types.ts';
 
 /** Creates the store's methods for notes. */

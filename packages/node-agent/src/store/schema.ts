@@ -2,7 +2,7 @@
 import type { DatabaseSync } from 'node:sqlite';
 import { ok, refuse } from '@hedgerow/core';
 import { type StorageResult, storageRefusal, transactDurably, tryStorage } from './database.ts';
-import { rowChecksums } from './rowSums.ts';
+import { rowChecksums } from './rowChecksums.ts';
 
 /**
  * The schema that this program writes. What each version added:
@@ -19,7 +19,7 @@ const schemaVersion = 11;
 /** The schema of a node that has announced feature level 6. It has the same tables, and only keeps 0.4.0 out. */
 const encryptionSchema = 12;
 
-/** The checksum column (see rowSums.ts). It has a default, because a schema migration could not add it otherwise. */
+/** The checksum column (see rowChecksums.ts). It has a default, because a schema migration could not add it otherwise. */
 const checksumColumn = 'sum INTEGER NOT NULL DEFAULT 0';
 
 /** The table for the latest checkpoint. `compacted` is 1 once the updates that the checkpoint covers are removed. */

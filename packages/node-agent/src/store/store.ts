@@ -14,17 +14,17 @@ import {
   tryStorage,
 } from './database.ts';
 import { lockDirectory } from './directoryLock.ts';
-import { WalMonitor } from './logWitness.ts';
 import { readMeta } from './meta.ts';
 import { nameLogRows } from './nameLogRows.ts';
 import { createNoteMethods } from './notes.ts';
+import { createPreallocation } from './preallocation.ts';
 import { registerRow } from './registerRow.ts';
-import { createPreallocation } from './room.ts';
-import { checkRows } from './rowSums.ts';
+import { checkRows } from './rowChecksums.ts';
 import { checkSchema, markEncryption } from './schema.ts';
 import { createTokenMethods } from './tokens.ts';
 import type { Store, Write } from './types.ts';
 import { checkpointRow, updateLog } from './updateLog.ts';
+import { WalMonitor } from './walMonitor.ts';
 import { syncLog } from './writeAheadLog.ts';
 
 /** Tunables of a store. */

@@ -2,7 +2,7 @@
 // the admission, so that a crash cannot make it available again.
 import type { DatabaseSync } from 'node:sqlite';
 import { transactDurably, tryStorage } from './database.ts';
-import { assertIntact, selectChecked } from './rowSums.ts';
+import { assertIntact, selectChecked } from './rowChecksums.ts';
 import type { Store } from './types.ts';
 
 /** Creates the store's methods for join tokens. */

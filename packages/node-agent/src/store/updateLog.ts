@@ -2,7 +2,7 @@
 // the checkpoint does not cover.
 import type { DatabaseSync } from 'node:sqlite';
 import { type StorageResult, transactDurably, tryStorage } from './database.ts';
-import { assertIntact, selectChecked } from './rowSums.ts';
+import { assertIntact, selectChecked } from './rowChecksums.ts';
 import type { Store } from './types.ts';
 
 /** Appends one update. */

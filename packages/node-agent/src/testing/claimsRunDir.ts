@@ -50,7 +50,7 @@ import { type BlockStock, countFreeByBlock } from '@hedgerow/core/internal/noSpa
 import type { PoolsByName } from '@hedgerow/core/membership';
 import type { Pool } from '@hedgerow/core/pool';
 import type { Disk, Machine, RunDir, RunDirParts, RunEvent } from '@hedgerow/core/testing';
-import { type NoteStore, readBlockJournal } from '../rundir/blockNotes.ts';
+import { type NoteStore, readBlockJournal } from '../rundir/blockJournal.ts';
 import type { BlockContext } from '../rundir/blocks.ts';
 import { DurableAddresses } from '../rundir/durable.ts';
 import { takeWaitingVm } from '../rundir/handover.ts';

@@ -31,7 +31,7 @@ import { bootForgotten } from './pins.ts';
 import { forgetRunning, probedBlocksStayHeld, probedHoldDownMs } from './probes.ts';
 import { requestActions, requestAddress } from './requests.ts';
 import { slowHardware, slowHardwareActions } from './slowHardware.ts';
-import { acceptLossAtStart, slowHostScans, slowScanActions } from './slowLooks.ts';
+import { acceptLossAtStart, slowHostScans, slowScanActions } from './slowScans.ts';
 import { hasZonedPools, zoneActions, zoneEvents } from './zones.ts';
 
 /** The share of seeds that have each feature. */

@@ -5,9 +5,9 @@ import { encodeMessage, maxFrameBytes } from '@hedgerow/core/codec';
 import { lpStream, multiaddrConnectionPair, streamPair } from '@libp2p/utils';
 import { expect, test, vi } from 'vitest';
 import { syncTimes } from '../support/timings.ts';
+import { Compressor } from './compression.ts';
 import { readMessages } from './inbox.ts';
 import { createOutbox } from './outbox.ts';
-import { Compressor } from './squeeze.ts';
 import { watchedMuxer } from './watchedMuxer.ts';
 
 const squeezer = new Compressor('0'.repeat(64));

@@ -2,11 +2,11 @@
 
 import { RateLimiter } from '@libp2p/utils';
 import { nextTurn } from '../support/turns.ts';
-import { ConnectionAdmission } from './doorkeeper.ts';
-import { MembershipCheck } from './gate.ts';
+import { ConnectionAdmission } from './connectionAdmission.ts';
 import { gossipService } from './gossip.ts';
 import { Libp2pTransport } from './libp2pTransport.ts';
-import { rateLimitedLog } from './sparingLog.ts';
+import { MembershipCheck } from './membershipCheck.ts';
+import { rateLimitedLog } from './rateLimitedLog.ts';
 import type { Transport, TransportOptions } from './types.ts';
 
 /** A peer with a wrong key keeps retrying, so each host is logged only once in this many seconds. */

@@ -6,10 +6,10 @@ import type { MemberId } from '@hedgerow/core/crypto';
 import type { PeerId } from '@libp2p/interface';
 import { type Multiaddr, multiaddr } from '@multiformats/multiaddr';
 import type { Libp2p } from 'libp2p';
+import { withAdaptiveTimeout } from './adaptiveTimeout.ts';
 import { memberIdOf } from './agentAddress.ts';
 import { explainDial, SameAddressError } from './failures.ts';
 import { dialTimeoutMs } from './protocols.ts';
-import { withAdaptiveTimeout } from './stretch.ts';
 import type { DialFault } from './types.ts';
 
 /** The node that dials. */

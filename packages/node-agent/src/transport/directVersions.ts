@@ -4,7 +4,7 @@ import { ok } from '@hedgerow/core';
 import type { Message } from '@hedgerow/core/cluster';
 import { decodeMessage, encodeMessage } from '@hedgerow/core/codec';
 import type { Change } from '@hedgerow/core/estate';
-import { withCause, withoutCause } from './releasedObjections.ts';
+import { withCause, withoutCause } from './legacyRefusals.ts';
 
 /** How one version puts the reducer's messages on the wire. */
 export interface DirectVersion {

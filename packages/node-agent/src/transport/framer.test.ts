@@ -1,8 +1,8 @@
 import type { Message } from '@hedgerow/core/cluster';
 import { describe, expect, it, vi } from 'vitest';
+import { Compressor } from './compression.ts';
 import { directVersions } from './directVersions.ts';
 import { createFramer } from './framer.ts';
-import { Compressor } from './squeeze.ts';
 
 const squeezer = new Compressor(`sha256:${'7e'.repeat(32)}`);
 const [newest] = directVersions;

@@ -3,8 +3,8 @@
 // A node often sends one message to several peers in a row, such as a write to its guardians. A peer can also request
 // the same large answer again and again, which is then compressed only once.
 import type { Message } from '@hedgerow/core/cluster';
+import type { Compressor } from './compression.ts';
 import type { DirectVersion } from './directVersions.ts';
-import type { Compressor } from './squeeze.ts';
 
 /** Returns the frame of a message, or undefined if the version cannot express it. Throws what `encode` throws. */
 export type Framer = (message: Message, version: DirectVersion) => Uint8Array | undefined;

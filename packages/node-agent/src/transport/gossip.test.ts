@@ -2,10 +2,10 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Connection } from '@libp2p/interface';
 import { afterEach, expect, it, vi } from 'vitest';
-import { MembershipCheck } from './gate.ts';
+import { Compressor } from './compression.ts';
 import { gossipService, startGossip } from './gossip.ts';
+import { MembershipCheck } from './membershipCheck.ts';
 import { createNode, defaultLimits } from './node.ts';
-import { Compressor } from './squeeze.ts';
 import {
   anyLoopbackPort,
   bytes,

@@ -13,9 +13,9 @@ import {
   TopicValidatorResult,
 } from '@libp2p/gossipsub';
 import { type Stream, serviceDependencies } from '@libp2p/interface';
-import { type Components, type MembershipCheck, membersOnlyRegistrar } from './gate.ts';
+import type { Compressor } from './compression.ts';
+import { type Components, type MembershipCheck, membersOnlyRegistrar } from './membershipCheck.ts';
 import { gossipTopic } from './protocols.ts';
-import type { Compressor } from './squeeze.ts';
 import type { Verdict } from './types.ts';
 
 /** Longest update that is gossiped. Longer ones travel by anti-entropy. */

@@ -2,8 +2,8 @@ import type { Message } from '@hedgerow/core/cluster';
 import { encodeMessage } from '@hedgerow/core/codec';
 import { lpStream, streamPair } from '@libp2p/utils';
 import { expect, it } from 'vitest';
+import { Compressor } from './compression.ts';
 import { readMessages } from './inbox.ts';
-import { Compressor } from './squeeze.ts';
 
 it('a node pauses reading from a peer while its admission is undecided, and loses no message', async () => {
   const [outgoing, incoming] = await streamPair();

@@ -9,9 +9,9 @@ import { utf8 } from '@hedgerow/core/crypto';
 import type { Stream } from '@libp2p/interface';
 import { lpStream } from '@libp2p/utils';
 import { syncTimes } from '../support/timings.ts';
+import type { Compressor } from './compression.ts';
 import { type DirectVersion, directVersions } from './directVersions.ts';
-import { type PeerBudget, PeerThrottle } from './fairPace.ts';
-import type { Compressor } from './squeeze.ts';
+import { type PeerBudget, PeerThrottle } from './peerThrottle.ts';
 
 const malformedFrame = refuse(
   'message-malformed',

@@ -6,10 +6,10 @@ import type { MemberId } from '@hedgerow/core/crypto';
 import { peerIdFromString } from '@libp2p/peer-id';
 import type { Libp2p } from 'libp2p';
 import { callGuarded, detach, reportBug } from '../support/bugs.ts';
-import { registerStreamHandlers } from './answerStreams.ts';
+import { Compressor } from './compression.ts';
+import type { ConnectionAdmission } from './connectionAdmission.ts';
 import { dialWithEachKey, remoteAddresses } from './dial.ts';
 import { directVersions } from './directVersions.ts';
-import type { ConnectionAdmission } from './doorkeeper.ts';
 import type { Outcome } from './exchangeQueue.ts';
 import { Exchanges } from './exchanges.ts';
 import { explainListen, logLevelFor, nothingToDial, rejectedGossipReason } from './failures.ts';
@@ -17,10 +17,11 @@ import { maxGossipBytes, startGossip } from './gossip.ts';
 import { addressesOf, parseDialAddress } from './multiaddrs.ts';
 import { NameLogStreams } from './nameLogStreams.ts';
 import type { Services } from './node.ts';
+import { OnDemandConnections } from './onDemand.ts';
 import { type Exchange, nameLogProtocol } from './protocols.ts';
 import { Redialer } from './redial.ts';
 import { dropReasons, Sessions } from './sessions.ts';
-import { Compressor } from './squeeze.ts';
+import { registerStreamHandlers } from './streamHandlers.ts';
 import { Traffic } from './traffic.ts';
 import type {
   DialFault,
@@ -32,7 +33,6 @@ import type {
   TransportOptions,
   TransportStats,
 } from './types.ts';
-import { OnDemandConnections } from './visits.ts';
 
 /** The `Transport` of a real node, built on libp2p. */
 export class Libp2pTransport implements Transport {

@@ -5,13 +5,13 @@ import type { ConnectionGater, Logger } from '@libp2p/interface';
 import { noise } from '@libp2p/noise';
 import { createLibp2p, type Libp2p } from 'libp2p';
 import type { AgentKey } from '../identity/keys/index.ts';
+import { maxTimeoutFactor } from './adaptiveTimeout.ts';
 import type { GossipService } from './gossip.ts';
 import { maxDialledAddresses } from './multiaddrs.ts';
 import { noiseCrypto } from './noiseCrypto.ts';
 import { pskProtector } from './preSharedKey.ts';
 import { dialTimeoutMs, handshakeTimeoutMs, roundTripsTimeoutMs } from './protocols.ts';
 import { stagedTcp } from './stagedTcp.ts';
-import { maxTimeoutFactor } from './stretch.ts';
 import type { Limits } from './types.ts';
 import { watchedMuxer } from './watchedMuxer.ts';
 

@@ -5,7 +5,7 @@ import { lpStream } from '@libp2p/utils';
 import type { Libp2p } from 'libp2p';
 import { callGuarded } from '../support/bugs.ts';
 import { noticeRules } from './exchanges.ts';
-import type { MembershipCheck } from './gate.ts';
+import type { MembershipCheck } from './membershipCheck.ts';
 
 const maxBytes = 1024;
 const { streams, timeoutMs } = noticeRules;

@@ -5,10 +5,10 @@
 import { createHmac, randomBytes } from 'node:crypto';
 import type { ConnectionProtector, MessageStream, MultiaddrConnection } from '@libp2p/interface';
 import { AbstractMultiaddrConnection, byteStream } from '@libp2p/utils';
+import { withAdaptiveTimeout } from './adaptiveTimeout.ts';
 import { roundTripsTimeoutMs } from './protocols.ts';
 import { SlowHandshakeError } from './stagedTcp.ts';
 import { type Cipher, streamCipher } from './streamCipher.ts';
-import { withAdaptiveTimeout } from './stretch.ts';
 
 /** How long a peer may take to show that it has the pre-shared key. */
 const handshakeTimeoutMs = roundTripsTimeoutMs(2);

@@ -3,7 +3,7 @@
 import { lpStream, RateLimiter } from '@libp2p/utils';
 import type { Libp2p } from 'libp2p';
 import { queryRules } from './exchanges.ts';
-import type { MembershipCheck } from './gate.ts';
+import type { MembershipCheck } from './membershipCheck.ts';
 import type { TransportOptions } from './types.ts';
 
 const maxQuestionBytes = 4096;

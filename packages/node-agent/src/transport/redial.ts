@@ -7,7 +7,7 @@ import { redialMs } from '@hedgerow/core/cluster';
 import type { MemberId } from '@hedgerow/core/crypto';
 import { RateLimiter } from '@libp2p/utils';
 import { detach } from '../support/bugs.ts';
-import { timeoutFactor } from './stretch.ts';
+import { timeoutFactor } from './adaptiveTimeout.ts';
 import {
   type DialResult,
   isDialling,

@@ -3,9 +3,9 @@ import { createServer, type Server } from 'node:net';
 import { encodeMessage } from '@hedgerow/core/codec';
 import { multiaddr } from '@multiformats/multiaddr';
 import { afterEach, describe, expect, it } from 'vitest';
-import { MembershipCheck } from './gate.ts';
 import { gossipService } from './gossip.ts';
 import { answerJoin } from './joinExchange.ts';
+import { MembershipCheck } from './membershipCheck.ts';
 import { createNode, defaultLimits } from './node.ts';
 import { directProtocol, gossipTopic, joinProtocol } from './protocols.ts';
 import {

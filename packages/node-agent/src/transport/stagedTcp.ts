@@ -5,9 +5,9 @@
  */
 import type { Connection, DialTransportOptions, Upgrader } from '@libp2p/interface';
 import { tcp } from '@libp2p/tcp';
+import { setAdaptiveTimeout, withAdaptiveTimeout } from './adaptiveTimeout.ts';
 import { socketLookup } from './hostLookup.ts';
 import { handshakeTimeoutMs, roundTripsTimeoutMs } from './protocols.ts';
-import { setAdaptiveTimeout, withAdaptiveTimeout } from './stretch.ts';
 
 /** The peer accepted the TCP connection, and the handshake timed out. */
 export class SlowHandshakeError extends Error {

@@ -5,8 +5,8 @@
  */
 import type { StreamMuxer, StreamMuxerFactory } from '@libp2p/interface';
 import { yamux } from '@libp2p/yamux';
+import { setAdaptiveTimeout } from './adaptiveTimeout.ts';
 import { batchWrites } from './batchedWrites.ts';
-import { setAdaptiveTimeout } from './stretch.ts';
 
 /**
  * The ping interval. The peer has half of it to answer, or longer while this node is slow. A side that received data in

@@ -8,6 +8,7 @@ import type { DurableBinding } from '../../estate/changes.ts';
 import { claimOne } from '../allocation/claim.ts';
 import { undoClaim } from '../allocation/undo.ts';
 import { ignoreExists, namesIn } from '../layout/access.ts';
+import { claimId, removeAttachment, writeAnsweredMarker } from '../layout/addOutcome.ts';
 import {
   type Attachment,
   attachmentPath,
@@ -16,11 +17,10 @@ import {
   ownerText,
   recordPath,
 } from '../layout/attachment.ts';
+import { blockState } from '../layout/blockMarkers.ts';
 import { allocationLine, changesPath } from '../layout/changes.ts';
-import { claimId, removeAttachment, writeAnsweredMarker } from '../layout/ending.ts';
 import type { HeldAddress } from '../layout/entry.ts';
 import { holderAt, listAttachment } from '../layout/list.ts';
-import { blockState } from '../layout/marks.ts';
 import { addressName, type RunPlace } from '../layout/paths.ts';
 import { podOf, storePodName } from '../layout/podName.ts';
 import { formatRecord } from '../layout/record.ts';

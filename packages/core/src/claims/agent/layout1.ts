@@ -8,10 +8,10 @@
  */
 import type { Pool } from '../../pool/types.ts';
 import { ignoreExists } from '../layout/access.ts';
-import { addIdOf, recordOutcome, writeAnsweredMarker } from '../layout/ending.ts';
+import { addIdOf, recordOutcome, writeAnsweredMarker } from '../layout/addOutcome.ts';
+import { markBlock, unmarkedBlocks } from '../layout/blockMarkers.ts';
 import { isAbsent } from '../layout/entry.ts';
 import { listAttachments } from '../layout/list.ts';
-import { markBlock, unmarkedBlocks } from '../layout/marks.ts';
 import { notesPath, type RunPlace } from '../layout/paths.ts';
 import { completeRecords } from '../layout/records.ts';
 import { type AgentFile, writeAgentFile } from '../messages/agentFile.ts';

@@ -10,10 +10,11 @@
 import { contains, prefixOf } from '../../address/index.ts';
 import type { Prefix } from '../../address/types.ts';
 import type { Pool } from '../../pool/types.ts';
-import { bindRunningContainers } from '../allocation/lastingNames.ts';
+import { bindRunningContainers } from '../allocation/stickyNames.ts';
 import { ignoreExists, namesIn } from '../layout/access.ts';
+import { markBlock } from '../layout/blockMarkers.ts';
+import { restLeft } from '../layout/cooldown.ts';
 import { isAbsent, isNotEmptyError } from '../layout/entry.ts';
-import { markBlock } from '../layout/marks.ts';
 import {
   attachmentsPath,
   blockPath,
@@ -27,7 +28,6 @@ import {
 } from '../layout/paths.ts';
 import { formatPoolFile } from '../layout/poolFile.ts';
 import { completeRecords } from '../layout/records.ts';
-import { restLeft } from '../layout/resting.ts';
 import type { FileError, FileErrorCode, Files } from '../types.ts';
 
 /**

@@ -1,6 +1,6 @@
 /**
  * ADD: allocates one address of each pool to an attachment, all or none. It returns them only after it has made all
- * claims, recorded its outcome (see `ending.ts`), and checked each entry and record again.
+ * claims, recorded its outcome (see `addOutcome.ts`), and checked each entry and record again.
  *
  * A repeated ADD never releases an address that a container may have, and by default does not return it again. For
  * example, ptp requests an address, finds that the container already has an eth0, and rolls back with a DEL. Had that
@@ -8,21 +8,19 @@
  * answered. Claims of killed or unfinished ADDs are undone: no caller has received their addresses, or ever will.
  */
 import { ok, type Result, refuse } from '../../result.ts';
+import { addIdOf, claimId, recordOutcome, writeAnsweredMarker } from '../layout/addOutcome.ts';
+import { isMarked, unmarkedText } from '../layout/blockMarkers.ts';
 import { allocationLine, changesPath } from '../layout/changes.ts';
-import { addIdOf, claimId, recordOutcome, writeAnsweredMarker } from '../layout/ending.ts';
+import { endCooldown } from '../layout/cooldown.ts';
 import { type HeldAddress, isAbsent, isHeld } from '../layout/entry.ts';
 import { claimsOf, listClaim } from '../layout/list.ts';
-import { isMarked, unmarkedText } from '../layout/marks.ts';
 import { storeAliases, storePodName } from '../layout/podName.ts';
 import { identifyNamespace } from '../layout/record.ts';
-import { endCooldown } from '../layout/resting.ts';
-import type { PoolWish } from '../messages/wanted.ts';
+import type { PoolWish } from '../messages/blockRequests.ts';
 import type { FileErrorCode } from '../types.ts';
 import { type ChosenAddress, chooseAddress, requestChain } from './choose.ts';
 import { type ClaimContext, stillHolds } from './claim.ts';
-import type { PoolClaimContext } from './claimWish.ts';
-import { type Guest, refuseIfMissing, requiredAddresses } from './guest.ts';
-import { bindSticky, nameKey } from './kept.ts';
+import type { PoolClaimContext } from './claimInPool.ts';
 import { rememberAddress } from './previous.ts';
 import {
   type AttachRefusal,
@@ -31,7 +29,9 @@ import {
   refuseCancelled,
   refuseIo,
 } from './refused.ts';
+import { bindSticky, nameKey } from './stickyLinks.ts';
 import { undoAll, undoUnused } from './undo.ts';
+import { type Guest, refuseIfMissing, requiredAddresses } from './vmAddresses.ts';
 
 /** The dependencies and options of an ADD. */
 export interface AttachContext

@@ -11,11 +11,11 @@
  */
 import { ok, type Result } from '../../result.ts';
 import type { HeldAddress } from '../layout/entry.ts';
-import type { PoolWish } from '../messages/wanted.ts';
-import { claimAny, claimRequested, type PoolClaimContext } from './claimWish.ts';
-import { claimSticky, nameUsesOtherAddress } from './follow.ts';
-import { confineToBlocks, refuseOutside, refuseUnpinned } from './onlyBlocks.ts';
+import type { PoolWish } from '../messages/blockRequests.ts';
+import { claimAny, claimRequested, type PoolClaimContext } from './claimInPool.ts';
+import { confineToBlocks, refuseOutside, refuseUnpinned } from './pinnedBlocks.ts';
 import { type AttachRefusal, refuseInPool } from './refused.ts';
+import { claimSticky, nameUsesOtherAddress } from './stickyClaim.ts';
 import { undoUnused } from './undo.ts';
 
 /** A claimed address. */

@@ -11,8 +11,8 @@ import {
   preparedPath,
   recordPath,
 } from '../layout/attachment.ts';
+import { isMarked } from '../layout/blockMarkers.ts';
 import { type HeldAddress, isAbsent, isHeld, isNotEmptyError } from '../layout/entry.ts';
-import { isMarked } from '../layout/marks.ts';
 import { type Area, addressPath, type RunPlace } from '../layout/paths.ts';
 import { type ClaimRecord, formatRecord, type NamespaceSight } from '../layout/record.ts';
 import { openNetwork } from '../layout/records.ts';

@@ -3,8 +3,8 @@
  * stay, because their ADD may have run after the runtime made its list.
  */
 
+import { removeAttachment } from '../layout/addOutcome.ts';
 import { type Attachment, attachmentPath, recordPath } from '../layout/attachment.ts';
-import { removeAttachment } from '../layout/ending.ts';
 import { isAbsent } from '../layout/entry.ts';
 import { listAttachments } from '../layout/list.ts';
 import type { RunPlace } from '../layout/paths.ts';

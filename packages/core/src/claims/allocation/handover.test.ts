@@ -8,7 +8,7 @@ import { writeNames } from '../messages/namesFile.ts';
 import { createTestbed, smallPool } from '../testbed.ts';
 import { collectGarbage } from './collect.ts';
 import { setHandoverOffer, takeHandoverRequest, vmInterfaceId } from './handover.ts';
-import { nameKey } from './kept.ts';
+import { nameKey } from './stickyLinks.ts';
 
 const launcher = { stickyName: 'vm', isVm: true, pod: 'lab/virt-launcher-db-x7k2p' };
 const vm = vmInterfaceId(pod('any'), launcher.pod);

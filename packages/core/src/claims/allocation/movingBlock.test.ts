@@ -5,10 +5,10 @@ import { parseAddress, prefixOf } from '../../address/index.ts';
 import { bookPool } from '../../book/index.ts';
 import { must } from '../../result.ts';
 import { drainBlock, publishBlock, removeDrained, undrainBlock } from '../agent/publish.ts';
-import { unmarkBlock } from '../layout/marks.ts';
+import { unmarkBlock } from '../layout/blockMarkers.ts';
 import { code, createTestbed, pod, smallPool, type Testbed } from '../testbed.ts';
 import type { Files } from '../types.ts';
-import { whyNotGiven } from './whyNot.ts';
+import { whyNotGiven } from './whyUnavailable.ts';
 
 const block = prefixOf('10.244.0.4/30');
 const address = must(parseAddress('10.244.0.5'));

@@ -3,7 +3,7 @@ import { ok, type Result } from '../../result.ts';
 import { poolFilePath, poolPath, type RunPlace } from '../layout/paths.ts';
 import { listPools, maxPoolFileBytes, type OpenPool, parsePoolFile } from '../layout/poolFile.ts';
 import type { AgentFile } from '../messages/agentFile.ts';
-import { refuseNotStarted } from '../messages/heard.ts';
+import { refuseNotStarted } from '../messages/agentLiveness.ts';
 import { fileProblem, type HostRefusal, ioProblem, refuseHost } from '../messages/host.ts';
 import type { Files } from '../types.ts';
 

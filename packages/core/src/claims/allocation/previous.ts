@@ -8,6 +8,7 @@ import { isWithheld } from '../../book/candidates.ts';
 import { blockOf, reservedReason } from '../../book/index.ts';
 import { ok, type Result } from '../../result.ts';
 import { namesIn } from '../layout/access.ts';
+import { endCooldown } from '../layout/cooldown.ts';
 import type { HeldAddress } from '../layout/entry.ts';
 import { addressName, areaPath, type RunPlace } from '../layout/paths.ts';
 import {
@@ -16,12 +17,11 @@ import {
   readReuseOrder,
   rememberHolder,
 } from '../layout/previous.ts';
-import { endCooldown } from '../layout/resting.ts';
-import type { PoolWish } from '../messages/wanted.ts';
+import type { PoolWish } from '../messages/blockRequests.ts';
 import type { Files } from '../types.ts';
 import { type ClaimContext, claimOne } from './claim.ts';
 import { type AttachRefusal, refusalOf, refuseInPool, type Shortage } from './refused.ts';
-import { blockSource } from './whyNot.ts';
+import { blockSource } from './whyUnavailable.ts';
 
 /** The part of an ADD's `PoolClaimContext` that this module needs. */
 interface PreviousContext extends ClaimContext {

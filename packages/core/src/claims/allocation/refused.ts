@@ -5,7 +5,7 @@ import type { Attachment } from '../layout/attachment.ts';
 import { type HeldAddress, isAbsent } from '../layout/entry.ts';
 import { calledText } from '../layout/podName.ts';
 import type { OpenPool } from '../layout/poolFile.ts';
-import { errnoText } from '../layout/trial.ts';
+import { errnoText } from '../layout/writeCheck.ts';
 import type { FileErrorCode } from '../types.ts';
 import type { ClaimOutcome } from './claim.ts';
 

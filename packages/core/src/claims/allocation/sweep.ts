@@ -11,6 +11,7 @@
 
 import type { Address } from '../../address/types.ts';
 import { namesIn } from '../layout/access.ts';
+import { removeAttachment } from '../layout/addOutcome.ts';
 import {
   type Attachment,
   attachmentPath,
@@ -19,7 +20,7 @@ import {
   preparedPath,
   recordPath,
 } from '../layout/attachment.ts';
-import { removeAttachment } from '../layout/ending.ts';
+import { endCooldown, removeOrphanedOwner, restLeft } from '../layout/cooldown.ts';
 import { isAbsent, removeEmptyEntry, removeEntry } from '../layout/entry.ts';
 import { listEntries, ownerOf } from '../layout/list.ts';
 import {
@@ -33,10 +34,9 @@ import {
 } from '../layout/paths.ts';
 import { maxPoolFileBytes, type OpenPool, parsePoolFile } from '../layout/poolFile.ts';
 import { hasAllRecords } from '../layout/records.ts';
-import { endCooldown, removeOrphanedOwner, restLeft } from '../layout/resting.ts';
 import type { Files } from '../types.ts';
-import { keptLeft, sweepStickyLinks } from './kept.ts';
-import { bindRunningContainers } from './lastingNames.ts';
+import { keptLeft, sweepStickyLinks } from './stickyLinks.ts';
+import { bindRunningContainers } from './stickyNames.ts';
 
 /** Counts the files that a sweep removed. */
 export interface Swept {

@@ -2,8 +2,9 @@
  * Undoes claims. An undone claim has no address, and no ADD can return one through it. Idempotent, and safe for any
  * process at any time: a concurrent ADD finds its prepared directory or its record gone, and fails.
  */
+
+import { addIdOf, outcomePath, removeAttachment, removeOutcomes } from '../layout/addOutcome.ts';
 import { type Attachment, attachmentPath, preparedPath, recordPath } from '../layout/attachment.ts';
-import { addIdOf, outcomePath, removeAttachment, removeOutcomes } from '../layout/ending.ts';
 import {
   findHeld,
   type HeldAddress,

@@ -6,14 +6,14 @@ import type { Prefix } from '../../address/types.ts';
 import { automaticSpans, withheldSpans } from '../../book/automatic.ts';
 import { isRestricted } from '../../book/candidates.ts';
 import { blockOf, reservedReason } from '../../book/index.ts';
-import { unmarkedBlocks, unmarkedText } from '../layout/marks.ts';
+import { unmarkedBlocks, unmarkedText } from '../layout/blockMarkers.ts';
 import type { RunPlace } from '../layout/paths.ts';
 import { type OpenPool, withoutFence } from '../layout/poolFile.ts';
-import { isRunning } from '../messages/heard.ts';
+import { isRunning } from '../messages/agentLiveness.ts';
+import { exclusionsHash, type PoolWish } from '../messages/blockRequests.ts';
 import type { Host } from '../messages/host.ts';
-import { exclusionsHash, type PoolWish } from '../messages/wanted.ts';
-import { readAgent } from './enter.ts';
 import { readPool } from './openPools.ts';
+import { readAgent } from './openRunDir.ts';
 import { type Refused, refuseInPool } from './refused.ts';
 import { outsideZoneText, zoneAdvice } from './zones.ts';
 

@@ -9,9 +9,9 @@ import type { Address, Prefix } from '../../address/types.ts';
 import type { FileError, Files } from '../types.ts';
 import type { Attachment } from './attachment.ts';
 import { queueRelease } from './changes.ts';
+import { startCooldown } from './cooldown.ts';
 import { type Area, addressPath, type RunPlace } from './paths.ts';
 import type { ClaimRecord } from './record.ts';
-import { startCooldown } from './resting.ts';
 
 /** The directories that hold blocks, in the order in which a block passes through them. */
 export const blockAreas: readonly Area[] = ['blocks', 'draining'];

@@ -125,12 +125,12 @@ export function blockPath(place: RunPlace, pool: string, area: Area, block: Pref
   return `${place.boot}/pools/${pool}/${area}/${blockName(block)}`;
 }
 
-/** The directory with the markers of a pool's blocks: see `marks.ts`. */
+/** The directory with the markers of a pool's blocks: see `blockMarkers.ts`. */
 export function markersPath(place: RunPlace, pool: string): string {
   return `${place.boot}/pools/${pool}/marks`;
 }
 
-/** The path of a block's marker, whether the block is open or closing: see `marks.ts`. */
+/** The path of a block's marker, whether the block is open or closing: see `blockMarkers.ts`. */
 export function markerPath(place: RunPlace, pool: string, block: Prefix): string {
   return `${markersPath(place, pool)}/${blockName(block)}`;
 }

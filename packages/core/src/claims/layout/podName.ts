@@ -1,12 +1,12 @@
 /**
  * A container's display name, if its runtime passes one. The link is named like the outcome of an ADD (see
- * `ending.ts`), so that even a version without display names removes it with the attachment.
+ * `addOutcome.ts`), so that even a version without display names removes it with the attachment.
  */
 
 import type { Files } from '../types.ts';
 import { namesIn } from './access.ts';
+import { type AddOutcome, isOutcomeLink, outcomePath } from './addOutcome.ts';
 import { type Attachment, attachmentPath, durableNetwork, ownerText } from './attachment.ts';
-import { type AddOutcome, isOutcomeLink, outcomePath } from './ending.ts';
 import type { RunPlace } from './paths.ts';
 
 /**

@@ -8,8 +8,8 @@ import type { Prefix } from '../../address/types.ts';
 import { isRestricted } from '../../book/candidates.ts';
 import { candidates, excludedNear, usableCount } from '../../book/index.ts';
 import type { FileErrorCode, Files } from '../types.ts';
+import { markedBlocks } from './blockMarkers.ts';
 import { blockAreas } from './entry.ts';
-import { markedBlocks } from './marks.ts';
 import {
   type Area,
   addressName,

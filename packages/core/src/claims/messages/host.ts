@@ -4,7 +4,7 @@
  */
 import type { Refusal } from '../../result.ts';
 import type { FileRefusal } from '../layout/poolFile.ts';
-import { errnoText } from '../layout/trial.ts';
+import { errnoText } from '../layout/writeCheck.ts';
 import type { FileErrorCode, Files } from '../types.ts';
 
 /** The files, clocks and ids of its machine that an allocating process needs. */

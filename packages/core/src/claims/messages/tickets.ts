@@ -13,7 +13,7 @@ import {
   renewIntervalMs,
   renewWishMs,
   requestFileName,
-} from './wanted.ts';
+} from './blockRequests.ts';
 
 /** The directory of the tickets. Only agents that wake waiters create it. */
 export function ticketsPath(place: RunPlace): string {

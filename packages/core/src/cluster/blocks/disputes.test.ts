@@ -3,8 +3,8 @@ import { overlaps, prefixOf } from '../../address/index.ts';
 import { pool } from '../reducer/testEntries.ts';
 import { bootedNode } from '../reducer/testNode.ts';
 import { closeContradictedBlocks } from './disputes.ts';
-import { usableEstate } from './estateFor.ts';
-import { closeUnownedBlocks, recordFoundBlocks } from './letGo.ts';
+import { closeUnownedBlocks, recordFoundBlocks } from './unowned.ts';
+import { usableEstate } from './usableEstate.ts';
 
 it.each([
   ['another pool', 'before', '10.0.4.0/26'],

@@ -16,7 +16,7 @@ import {
   raiseAlarm,
   type Turn,
 } from '../state/index.ts';
-import { closeBlock } from './shut.ts';
+import { closeBlock } from './close.ts';
 
 /** Closes this node's disputed blocks and raises the alarms. Called after new records or dispute resolutions. */
 export function checkDisputes(turn: Turn): void {

@@ -6,8 +6,8 @@ import { prefixOf } from '../../address/index.ts';
 import { bookPool, usableCount } from '../../book/index.ts';
 import type { Input } from '../contract/index.ts';
 import { sliceOf, type Turn, unusablePrefixes } from '../state/index.ts';
+import { closeBlock } from './close.ts';
 import { setHeldAddresses } from './held.ts';
-import { closeBlock } from './shut.ts';
 
 /** Records which addresses of a pool other machines use, so that they no longer count as free. */
 export function onWithheld(

@@ -11,7 +11,7 @@ import { containing, reservedBlock } from '../../estate/index.ts';
 import { maxHoldings } from '../contract/index.ts';
 import { blockKey, estateOf, mayOpenBlocks, sliceOf, type Turn } from '../state/index.ts';
 import { isChangePending, queueIntent } from '../writes/index.ts';
-import { usableEstate } from './estateFor.ts';
+import { usableEstate } from './usableEstate.ts';
 
 /** Replaces the list of a pool's addresses that are live on this host without a claim. */
 export function setHeldAddresses({ state }: Turn, name: string, addresses: readonly Cidr[]): void {

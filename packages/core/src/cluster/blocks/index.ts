@@ -5,6 +5,17 @@
  */
 
 export {
+  closeAllBlocks,
+  closeBlock,
+  isClosable,
+  isClosableOnRequest,
+  isHeld,
+  isServing,
+  withdrawIfEmpty,
+  withdrawLongestEmpty,
+  yieldStickyBlock,
+} from './close.ts';
+export {
   beginCooldown,
   cooldownsWakeMs,
   expireCooldowns,
@@ -21,16 +32,27 @@ export {
   mayChangeDurable,
   onDurableChanges,
 } from './durable.ts';
-export { allowedEstate, usableEstate } from './estateFor.ts';
 export { onWithheld, recountUsable } from './excluded.ts';
+export {
+  addHandoverBlock,
+  closeForHandover,
+  keepHandoverBlock,
+  reopenAfterHandover,
+  withdrawHandoverBlock,
+} from './handover.ts';
 export { commitHeldBlocks } from './held.ts';
 export {
-  closeAllIfSealed,
-  closeUnownedAtStart,
-  closeUnownedBlocks,
-  hasBlocks,
-  recordFoundBlocks,
-} from './letGo.ts';
+  endExpiredHoldDowns,
+  extendHoldDowns,
+  holdDownLeftMs,
+  isHeldForPin,
+  isHoldDownExtended,
+  minHoldDownMs,
+  onProbed,
+  overdueHoldDowns,
+  startHoldDowns,
+  updateHoldDownTimers,
+} from './holdDowns.ts';
 export { isMovable, isStatic, retainedOfflineBlocks } from './movable.ts';
 export {
   countFreeAddresses,
@@ -47,37 +69,15 @@ export { applyWaivers, departedPins, pinsOfOthers } from './pinned.ts';
 export { noteRequestedInHoldDown, prefixesToProbeFirst } from './probeOrder.ts';
 export { clearWipedAlarm, quarantine } from './quarantine.ts';
 export { isStaleAnswer } from './requests.ts';
-export {
-  endExpiredHoldDowns,
-  extendHoldDowns,
-  holdDownLeftMs,
-  isHeldForPin,
-  isHoldDownExtended,
-  minHoldDownMs,
-  onProbed,
-  overdueHoldDowns,
-  startHoldDowns,
-  updateHoldDownTimers,
-} from './rests.ts';
-export { applyResolutions } from './rulings.ts';
-export {
-  addHandoverBlock,
-  closeForHandover,
-  keepHandoverBlock,
-  reopenAfterHandover,
-  withdrawHandoverBlock,
-} from './shared.ts';
-export {
-  closeAllBlocks,
-  closeBlock,
-  isClosable,
-  isClosableOnRequest,
-  isHeld,
-  isServing,
-  withdrawIfEmpty,
-  withdrawLongestEmpty,
-  yieldStickyBlock,
-} from './shut.ts';
+export { applyResolutions } from './resolutions.ts';
 export { closeUnlistedBlocks } from './unlisted.ts';
+export {
+  closeAllIfSealed,
+  closeUnownedAtStart,
+  closeUnownedBlocks,
+  hasBlocks,
+  recordFoundBlocks,
+} from './unowned.ts';
 export { capacityOf, overlapSize, sharesWithin, usableShares } from './usable.ts';
+export { allowedEstate, usableEstate } from './usableEstate.ts';
 export { noteOpened, noteReleased, noteWiped, noteWithdrawn, recordUsage } from './usage.ts';

@@ -18,8 +18,8 @@ import {
 } from '../state/index.ts';
 import { isYielding } from '../writes/index.ts';
 import { checkDisputes } from './disputes.ts';
+import { closeForHandover, isEarmarked, reopenAfterHandover } from './handover.ts';
 import { sendBlockEffect } from './requests.ts';
-import { closeForHandover, isEarmarked, reopenAfterHandover } from './shared.ts';
 
 /**
  * A block that has not opened after this time no longer counts as free space. An earlier start may have been closing

@@ -1,12 +1,17 @@
 import { describe, expect, it } from 'vitest';
 import { formatPrefix } from '../../address/index.ts';
 import type { Earmarked } from '../../estate/types.ts';
-import { checkRequestedBlock } from '../exchange/certain.ts';
+import { checkRequestedBlock } from '../exchange/specificBlock.ts';
 import { holdingsToProbe, waitingForHoldDowns } from '../reducer/report.ts';
 import { grantedHolding, grantRecord } from '../reducer/testEntries.ts';
 import { bootedNode, type TestNode } from '../reducer/testNode.ts';
+import {
+  extendHoldDowns,
+  holdDownLeftMs,
+  isHoldDownExtended,
+  startHoldDowns,
+} from './holdDowns.ts';
 import { prefixesToProbeFirst } from './probeOrder.ts';
-import { extendHoldDowns, holdDownLeftMs, isHoldDownExtended, startHoldDowns } from './rests.ts';
 
 const minute = 60_000;
 const whole = '10.0.1.0/24';

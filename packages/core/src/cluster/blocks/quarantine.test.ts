@@ -4,9 +4,9 @@ import { pool } from '../reducer/testEntries.ts';
 import { bootedNode, TestNode } from '../reducer/testNode.ts';
 import { describeEffects } from '../reducer/testTexts.ts';
 import { raiseAlarm } from '../state/index.ts';
+import { isServing } from './close.ts';
+import { addHandoverBlock, keepHandoverBlock, withdrawHandoverBlock } from './handover.ts';
 import { quarantine } from './quarantine.ts';
-import { addHandoverBlock, keepHandoverBlock, withdrawHandoverBlock } from './shared.ts';
-import { isServing } from './shut.ts';
 import { bringToPhase } from './testBlock.ts';
 
 const block = '10.0.0.0/26';

@@ -14,8 +14,8 @@ import {
   sliceOf,
   type Turn,
 } from '../state/index.ts';
-import { closeHandoverBlocks } from './shared.ts';
-import { closeAllBlocks } from './shut.ts';
+import { closeAllBlocks } from './close.ts';
+import { closeHandoverBlocks } from './handover.ts';
 
 /**
  * Closes blocks, stops everything that needs the estate, and raises the alarm. All blocks close, since each may belong

@@ -2,8 +2,8 @@ import { expect, it } from 'vitest';
 import { pool } from '../reducer/testEntries.ts';
 import { bootedNode, type TestNode } from '../reducer/testNode.ts';
 import type { Turn } from '../state/index.ts';
-import { closeForHandover, reopenAfterHandover } from './shared.ts';
-import { closeBlock } from './shut.ts';
+import { closeBlock } from './close.ts';
+import { closeForHandover, reopenAfterHandover } from './handover.ts';
 
 const at = { pool: pool.name, prefix: '10.0.0.0/26' };
 

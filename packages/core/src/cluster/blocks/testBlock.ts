@@ -1,9 +1,9 @@
 /** Puts a block into a given phase, for the tests of this module. */
 import type { Cidr } from '../../address/types.ts';
 import type { BlockPhase, StoredProof, Turn } from '../state/index.ts';
-import { recordFoundBlocks } from './letGo.ts';
+import { closeBlock } from './close.ts';
 import { markLateBlocks, openBlock, openTimeoutMs } from './open.ts';
-import { closeBlock } from './shut.ts';
+import { recordFoundBlocks } from './unowned.ts';
 import { noteOpened, noteWithdrawn } from './usage.ts';
 
 /** A stand-in for the proof that a write is stored. */

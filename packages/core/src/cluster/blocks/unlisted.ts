@@ -8,8 +8,8 @@
 import { alarm } from '../../diagnostics/index.ts';
 import type { BlockUsage } from '../contract/index.ts';
 import { type BlockPhase, blockKey, estateOf, raiseAlarm, type Turn } from '../state/index.ts';
-import { committedKeys, recordFoundBlocks } from './letGo.ts';
-import { closeBlock } from './shut.ts';
+import { closeBlock } from './close.ts';
+import { committedKeys, recordFoundBlocks } from './unowned.ts';
 
 /** In these phases the node has already told the run directory to close the block. */
 const closingPhases: ReadonlySet<BlockPhase | undefined> = new Set(['closed', 'lost', 'borrowed']);

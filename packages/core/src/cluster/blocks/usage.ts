@@ -2,7 +2,7 @@
 import type { Cidr } from '../../address/types.ts';
 import type { BlockUsage } from '../contract/index.ts';
 import { type BlockPhase, blockKey, clearAlarm, sliceOf, type Turn } from '../state/index.ts';
-import { updateOrphanAlarm } from './letGo.ts';
+import { updateOrphanAlarm } from './unowned.ts';
 
 /**
  * Records how many addresses each block has in use. A block that is missing from `usages` is empty. Returns, for each

@@ -39,9 +39,6 @@ import {
   type Turn,
 } from '../state/index.ts';
 import { isChangePending, isIntentPending } from '../writes/index.ts';
-import { publishPoolAdditions } from './additions.ts';
-import { findContradiction } from './contradiction.ts';
-import { inheritFrom } from './inheritance.ts';
 import {
   censusParticipants,
   censusTimeoutMs,
@@ -49,8 +46,11 @@ import {
   hasLeftovers,
   isLastMember,
   orderFor,
-} from './mayTake.ts';
-import { onCensus, ownershipHash } from './witness.ts';
+} from './conditions.ts';
+import { findContradiction } from './contradiction.ts';
+import { inheritFrom } from './inheritance.ts';
+import { onCensus, ownershipHash } from './participant.ts';
+import { publishPoolAdditions } from './poolAdditions.ts';
 
 type ForceForgetInput = Extract<Input, { type: 'giveUp' }>;
 

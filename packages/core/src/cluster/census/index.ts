@@ -4,6 +4,15 @@
  * Notifies: the agent, with the event `forgotten`.
  * Never: take anything before every remaining member has answered.
  */
+
+export {
+  canBeForgotten,
+  censusProblem,
+  hasStrandedSpace,
+  isCensusRunning,
+  seemsToHaveQuorum,
+} from './conditions.ts';
+export { stopIfForceForgotten } from './forceForgotten.ts';
 export {
   advanceCensus,
   censusWakeMs,
@@ -13,12 +22,4 @@ export {
   recordOwnAnswer,
 } from './heir.ts';
 export { onRelayedGrant, relayGrants } from './lostRecords.ts';
-export {
-  canBeForgotten,
-  censusProblem,
-  hasStrandedSpace,
-  isCensusRunning,
-  seemsToHaveQuorum,
-} from './mayTake.ts';
-export { stopIfForceForgotten } from './overruled.ts';
-export { answerCensusIfReady, onCensus } from './witness.ts';
+export { answerCensusIfReady, onCensus } from './participant.ts';

@@ -5,7 +5,7 @@
 import { formatPrefix, overlaps, prefixOf, subtract } from '../../address/index.ts';
 import type { Prefix } from '../../address/types.ts';
 import type { MemberId } from '../../crypto/types.ts';
-import { recordId, signRecord } from '../../entries/names.ts';
+import { recordId, signRecord } from '../../entries/idsAndSignatures.ts';
 import type { GiveUpOrder } from '../../entries/order.ts';
 import type { RecordBody, SignedRecord } from '../../entries/types.ts';
 import { encodeOverride, merklePaths, signOverride } from '../../register/index.ts';

@@ -6,7 +6,7 @@ import { remediesOf } from '../reducer/index.ts';
 import { TestCluster } from '../reducer/testCluster.ts';
 import { founder, network } from '../reducer/testEntries.ts';
 import type { Turn } from '../state/index.ts';
-import { forceForgetProblem } from './mayTake.ts';
+import { forceForgetProblem } from './conditions.ts';
 
 const minute = 60_000;
 const tuning = { heartbeatMs: 5_000 };

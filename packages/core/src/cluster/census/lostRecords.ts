@@ -5,7 +5,7 @@
  * Guarantee: only the recipient publishes such a record, and only if its register already holds the space by it.
  */
 import type { MemberId } from '../../crypto/types.ts';
-import { recordId } from '../../entries/names.ts';
+import { recordId } from '../../entries/idsAndSignatures.ts';
 import type { SignedRecord } from '../../entries/types.ts';
 import type { OutboxEntry } from '../../estate/index.ts';
 import { latestAcceptor } from '../guarding/index.ts';

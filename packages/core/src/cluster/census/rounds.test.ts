@@ -14,7 +14,7 @@ import {
   recordOwnAnswer,
   startCensus,
 } from './heir.ts';
-import { ownershipHash } from './witness.ts';
+import { ownershipHash } from './participant.ts';
 
 const owners = ['x'];
 const orders = [signGiveUp(network, fakeSigner('a'), { member: 'x', heir: 'a' })] as const;

@@ -1,7 +1,7 @@
 import { assert, expect, it, vi } from 'vitest';
 import { TestCluster } from '../reducer/testCluster.ts';
 import { founder, pool } from '../reducer/testEntries.ts';
-import { hasStrandedSpace } from './mayTake.ts';
+import { hasStrandedSpace } from './conditions.ts';
 
 it("a forgotten donor's grant needs a census once its recipient is retired", () => {
   const cluster = new TestCluster([...'abcde'], { heartbeatMs: 5_000 });

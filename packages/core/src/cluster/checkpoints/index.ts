@@ -4,9 +4,10 @@
  * Notifies: other modules, with the internal event `checkpoint`.
  * Never: change a register because of a checkpoint.
  */
+
+export { onCheckpointStored } from './adopt.ts';
 export { onCheckpointPart, onCheckpointRequest } from './download.ts';
-export { advanceCheckpoints, checkpointsOnHeartbeat, checkpointsWakeMs } from './due.ts';
 export { hasOtherCheckpoint, onCheckpointNotice } from './notices.ts';
+export { advanceCheckpoints, checkpointsOnHeartbeat, checkpointsWakeMs } from './schedule.ts';
 export { type CheckpointStatus, checkpointStatus, isCheckpointRefused } from './status.ts';
-export { onCheckpointStored } from './take.ts';
 export { onTakeCheckpoint } from './trust.ts';

@@ -29,12 +29,12 @@ import {
   raiseAlarm,
   type Turn,
 } from '../state/index.ts';
+import { beginAdoption } from './adopt.ts';
 import { isForceForgotten } from './forgotten.ts';
 import { startJob } from './jobs.ts';
 import { isConnected } from './notices.ts';
 import { checkpointState } from './state.ts';
 import { witnessesOf } from './status.ts';
-import { beginAdoption } from './take.ts';
 import { refuseIfUndoesCensus } from './undone.ts';
 
 /** How long this node waits for its guardians to connect and report their checkpoints, in milliseconds. */

@@ -43,10 +43,10 @@ import { currentMembers, seemsAlive } from '../members/index.ts';
 import { hasOwnQuorum } from '../register/index.ts';
 import { type ComputedBase, mayBeOutdated, type Turn } from '../state/index.ts';
 import { queueIntent } from '../writes/index.ts';
+import { beginAdoption } from './adopt.ts';
 import { isComputing, startJob } from './jobs.ts';
 import { checkpointState } from './state.ts';
 import { isCheckpointDue, membersBelowLevel } from './status.ts';
-import { beginAdoption } from './take.ts';
 import { isBehind } from './trust.ts';
 
 /** The delay between two consecutive members' turns to propose a checkpoint, in milliseconds. */

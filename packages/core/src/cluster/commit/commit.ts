@@ -14,7 +14,7 @@
 
 import { prefixOf } from '../../address/index.ts';
 import { alarm } from '../../diagnostics/index.ts';
-import { entryId } from '../../entries/names.ts';
+import { entryId } from '../../entries/idsAndSignatures.ts';
 import type { SignedEntry } from '../../entries/types.ts';
 import { type Change, containing } from '../../estate/index.ts';
 import type { Pool } from '../../pool/types.ts';
@@ -48,7 +48,7 @@ import {
   type Turn,
 } from '../state/index.ts';
 import { dequeueIntents, isChangePending, queueIntent, requeueIntents } from '../writes/index.ts';
-import { applyIntents, assertInvariants, withMergedGrants } from './fold.ts';
+import { applyIntents, assertInvariants, withMergedGrants } from './applyIntents.ts';
 
 /**
  * Starts the writes that the queued intents need: a proposal to the guardians, a disk write, or both. At most one of

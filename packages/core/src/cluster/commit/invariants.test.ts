@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { type Estate, firstEstate, type Holding } from '../../estate/index.ts';
 import { seedBallot } from '../../register/index.ts';
 import { type BlockPhase, blockKey, createNode, type NodeState, sliceOf } from '../state/index.ts';
-import { assertInvariants } from './fold.ts';
+import { assertInvariants } from './applyIntents.ts';
 
 const pool = { name: 'default', prefix: '10.0.0.0/16', blockLength: 26, subnet: 'pool' as const };
 

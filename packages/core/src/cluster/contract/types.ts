@@ -1,11 +1,11 @@
 /** The reducer's inputs and effects: its contract with the shell that runs it. */
 
 import type { Cidr } from '../../address/types.ts';
-import type { SeenName } from '../../claims/agent/seenNames.ts';
+import type { SeenName } from '../../claims/agent/observedNames.ts';
+import type { BlockStock } from '../../claims/allocation/freeAddresses.ts';
 import type { HandoverRole } from '../../claims/allocation/handover.ts';
-import type { BlockStock } from '../../claims/allocation/stock.ts';
+import type { SpaceWish } from '../../claims/messages/blockRequests.ts';
 import type { VmQuestion } from '../../claims/messages/vmLookups.ts';
-import type { SpaceWish } from '../../claims/messages/wanted.ts';
 import type { MemberId, Signer, Verify } from '../../crypto/types.ts';
 import type { DrainLists } from '../../entries/drainOrder.ts';
 import type { GiveUpOrder, Order } from '../../entries/order.ts';
@@ -21,12 +21,12 @@ import type { Estate } from '../../estate/types.ts';
 import type { FenceStep } from '../../fence/index.ts';
 import type { Dispute } from '../../ownership/types.ts';
 import type { Pool } from '../../pool/types.ts';
-import type { AcceptorRecord } from '../../register/judgement.ts';
+import type { AcceptorRecord } from '../../register/acceptorAnswers.ts';
 import type { Versioned } from '../../register/types.ts';
 import type { Replica, Update } from '../../replica/types.ts';
 import type { DisownedStart, Message, NameBinding, Piece } from './messages.ts';
 
-export type { BlockStock } from '../../claims/allocation/stock.ts';
+export type { BlockStock } from '../../claims/allocation/freeAddresses.ts';
 export type { FreeHint, Message, NameBinding, RefusalReason } from './messages.ts';
 
 /** The environment that the shell passes to each step. Core has no clock and no randomness of its own. */

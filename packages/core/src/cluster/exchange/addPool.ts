@@ -7,7 +7,7 @@
  */
 import { prefixOf } from '../../address/index.ts';
 import { encodeEntry } from '../../entries/entryCodec.ts';
-import { entryId, signRecord } from '../../entries/names.ts';
+import { entryId, signRecord } from '../../entries/idsAndSignatures.ts';
 import type { SignedAddition, SignedRecord } from '../../entries/types.ts';
 import { containing, type Holding } from '../../estate/index.ts';
 import { keystoneOf } from '../../membership/genesis.ts';

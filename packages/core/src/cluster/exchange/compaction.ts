@@ -1,7 +1,7 @@
 // Periodic writes that keep a register small.
 
 import type { MemberId } from '../../crypto/types.ts';
-import { signRecord } from '../../entries/names.ts';
+import { signRecord } from '../../entries/idsAndSignatures.ts';
 import { coalesceBodies, type Estate, type Holding, lastGeneration } from '../../estate/index.ts';
 import { coalesceLevel } from '../../membership/levels.ts';
 import { isRetired } from '../../replica/checkpoints.ts';

@@ -13,7 +13,7 @@
  * 6. It requests a specific block: granted if it is in reserve here. For a waiting container, an idle open block is
  *   closed first.
  * 7. A grant is queued, and sent once it is stored. If no reserve is left for a waiting container, an empty block is
- *   closed for it: see `scarce.ts`.
+ *   closed for it: see `starvation.ts`.
  *
  * Every refusal says how much is left here and who may have more. A member that only refills its reserve gets what
  * exceeds this node's own reserve. Otherwise a pool's last free blocks would circulate forever, at one record per
@@ -53,17 +53,22 @@ import {
 } from '../state/index.ts';
 import { hasOutstandingGrant, isIntentPending, queueIntent } from '../writes/index.ts';
 import { ackDeadlineMs, addToBatch } from './batches.ts';
-import { checkRequestedBlock, isContended, isIdleSticky, whyNotGrantable } from './certain.ts';
 import { generationStamp } from './generations.ts';
 import { onAck, resendSoon, resendTo } from './outbox.ts';
 import { partnerState } from './partners.ts';
+import {
+  checkRequestedBlock,
+  isContended,
+  isIdleSticky,
+  whyNotGrantable,
+} from './specificBlock.ts';
+import { hasStalledGrant } from './stalled.ts';
 import {
   freeBlockForStarved,
   isOutOfReserve,
   isStarvedRequest,
   markOutOfReserve,
-} from './scarce.ts';
-import { hasStalledGrant } from './stalled.ts';
+} from './starvation.ts';
 
 type Request = Extract<Message, { type: 'request' }>;
 type GrantRefusal = Diagnostic<RefusalReason>;

@@ -5,8 +5,8 @@
 
 import type { MemberId } from '../../crypto/types.ts';
 import { durableFieldsOf } from '../../estate/durableTransfer.ts';
+import { earmarkOf } from '../../estate/earmarks.ts';
 import { type Change, type OutboxEntry, stamp } from '../../estate/index.ts';
-import { earmarkOf } from '../../estate/promises.ts';
 import { sendGrantCooldowns } from '../blocks/index.ts';
 import type { Message } from '../contract/index.ts';
 import { markLeaving } from '../members/index.ts';

@@ -10,4 +10,4 @@ export {
   isFencePending,
   migrationState,
   onMigration,
-} from './fencesDue.ts';
+} from './applyFences.ts';

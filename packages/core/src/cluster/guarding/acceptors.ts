@@ -1,6 +1,6 @@
 /**
  * This node's acceptors: one per owner and epoch for each register that it guards, and one for the first epoch of its
- * own once that has moved to guardians. Each stays until its epoch is over (`over.ts`).
+ * own once that has moved to guardians. Each stays until its epoch is over (`pruning.ts`).
  *
  * Guarantees: an answer is sent only once the state that it reports is stored. This node joins an epoch only at the
  * request of the owner or a previous guardian, and must know the previous guardians from a proof or by having been one.
@@ -25,9 +25,9 @@ import {
 import { isRetired } from '../../replica/checkpoints.ts';
 import { requestDiff } from '../replication/index.ts';
 import { deliver, estateOf, type NodeState, sliceOf, type Turn } from '../state/index.ts';
-import { sealsReachableOwner, withOwnerContact } from './endsHeard.ts';
-import { isUnjustified } from './othersChanges.ts';
+import { isUnjustified } from './justification.ts';
 import { registerRules, scheduleSeedProof } from './proofs.ts';
+import { sealsReachableOwner, withOwnerContact } from './sealVeto.ts';
 
 type Acceptor = AcceptorState<Estate, Change>;
 

@@ -1,6 +1,6 @@
 /** What this node knows about the durable addresses of another member, without a quorum of that member's guardians. */
 import type { MemberId } from '../../crypto/types.ts';
-import { recordId } from '../../entries/names.ts';
+import { recordId } from '../../entries/idsAndSignatures.ts';
 import { countBindings, durableCount } from '../../estate/durable.ts';
 import type { Env } from '../contract/index.ts';
 import { estateOf, type NodeState } from '../state/index.ts';

@@ -7,7 +7,7 @@
  * it; a report applies only to blocks that were still in hold-down in the value that was sealed.
  */
 import type { MemberId } from '../../crypto/types.ts';
-import { recordId } from '../../entries/names.ts';
+import { recordId } from '../../entries/idsAndSignatures.ts';
 import type { RecordBody, RecordId } from '../../entries/types.ts';
 import type { Estate } from '../../estate/index.ts';
 import { minHoldDownMs } from '../blocks/index.ts';

@@ -15,9 +15,15 @@ export {
   stepAcceptor,
   stepAcceptors,
 } from './acceptors.ts';
+export {
+  onBlockStillUsed,
+  onDepartedContact,
+  reportBlocksInUse,
+  reportDepartedContact,
+} from './departedContact.ts';
 export { isVacated, mayMoveForDrain } from './drained.ts';
 export { countDurableAtRisk, knownDurableCount } from './durable.ts';
-export { reportedContact } from './endsHeard.ts';
+export { onHeartbeat, onOwnerDisconnected, recordOwnerContact } from './heartbeats.ts';
 export {
   dropHoldDowns,
   forwardHoldDown,
@@ -25,8 +31,7 @@ export {
   onHoldDown,
   ownHoldDownReport,
 } from './holdDowns.ts';
-export { maxPartialReclaim, supportsPartialReclaims } from './othersChanges.ts';
-export { pruneAcceptors } from './over.ts';
+export { maxPartialReclaim, supportsPartialReclaims } from './justification.ts';
 export {
   isPublishingProof,
   publishOverdueSeeds,
@@ -34,10 +39,5 @@ export {
   publishSeed,
   registerRules,
 } from './proofs.ts';
-export { onHeartbeat, onOwnerDisconnected, recordOwnerContact } from './signs.ts';
-export {
-  onBlockStillUsed,
-  onDepartedContact,
-  reportBlocksInUse,
-  reportDepartedContact,
-} from './stillHeard.ts';
+export { pruneAcceptors } from './pruning.ts';
+export { reportedContact } from './sealVeto.ts';

@@ -1,7 +1,7 @@
 /** The rules by which registers are signed and verified, and the publication of proofs about them. */
 
 import type { MemberId } from '../../crypto/types.ts';
-import { signRegister } from '../../entries/names.ts';
+import { signRegister } from '../../entries/idsAndSignatures.ts';
 import type { Change, Estate } from '../../estate/index.ts';
 import {
   type AcceptorRecord,

@@ -10,7 +10,7 @@ import { bitsOf, prefixOf } from '../../address/index.ts';
 import type { HandoverRefusal } from '../../claims/allocation/handover.ts';
 import type { MemberId } from '../../crypto/types.ts';
 import type { Promising } from '../../estate/changes.ts';
-import { isSameTarget } from '../../estate/promises.ts';
+import { isSameTarget } from '../../estate/earmarks.ts';
 import type { Estate, HandoverTarget, Holding } from '../../estate/types.ts';
 import { mayReceiveSpace } from '../../fence/index.ts';
 import { isRetired } from '../../replica/checkpoints.ts';

@@ -4,4 +4,4 @@
  * Notifies: the agent, with the event `names`.
  * Never: cancel an agreed handover because the target is silent.
  */
-export { advanceHandovers, handoversWakeMs, onHandover, waitingForHandovers } from './due.ts';
+export { advanceHandovers, handoversWakeMs, onHandover, waitingForHandovers } from './schedule.ts';

@@ -1,6 +1,6 @@
 /** Publishes this node's announcement, and the membership entries that the shell passes in. */
 
-import { entryId, signMember } from '../../entries/names.ts';
+import { entryId, signMember } from '../../entries/idsAndSignatures.ts';
 import type { MemberBody, SignedEntry } from '../../entries/types.ts';
 import { signLevel } from '../../membership/levels.ts';
 import type { Input } from '../contract/index.ts';

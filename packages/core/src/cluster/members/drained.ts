@@ -3,7 +3,13 @@
  */
 import type { MemberId } from '../../crypto/types.ts';
 import { internalState, type NodeState } from '../state/index.ts';
-import { currentMembers, isReachable, type Moment, type NodeContext, seemsAlive } from './heard.ts';
+import {
+  currentMembers,
+  isReachable,
+  type Moment,
+  type NodeContext,
+  seemsAlive,
+} from './reachability.ts';
 
 /** True while a drain order names any current member. */
 export function hasDrains(state: NodeState): boolean {

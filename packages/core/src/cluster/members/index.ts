@@ -17,6 +17,19 @@ export {
 } from './drained.ts';
 export { durableAnnounceAtMs, isDurableInheritable } from './durable.ts';
 export {
+  connectedPeers,
+  connectedSinceMs,
+  ensurePeer,
+  markConnected,
+  markDisconnected,
+  markLeaving,
+  noteAwaitsOperator,
+  pruneStalePeers,
+  recordContact,
+  recordNonMember,
+  turnedAway,
+} from './peerTable.ts';
+export {
   answerTimeoutMs,
   awaitsOperator,
   contactLeftMs,
@@ -39,18 +52,5 @@ export {
   seemsAlive,
   silentMs,
   unreachableMs,
-} from './heard.ts';
-export {
-  connectedPeers,
-  connectedSinceMs,
-  ensurePeer,
-  markConnected,
-  markDisconnected,
-  markLeaving,
-  noteAwaitsOperator,
-  pruneStalePeers,
-  recordContact,
-  recordNonMember,
-  turnedAway,
-} from './meet.ts';
+} from './reachability.ts';
 export { hasSynchronized } from './synchronized.ts';

@@ -1,5 +1,5 @@
 /** Tells a joining node that knows only the genesis from a node that has received the cluster's replicated set. */
-import type { NodeContext } from './heard.ts';
+import type { NodeContext } from './reachability.ts';
 
 /**
  * True if this node is a founder, or has received the cluster's replicated set. The evidence is a checkpoint, or a

@@ -5,8 +5,8 @@
  * Never: decide who owns an address. A wrong or missing binding can lose a name's address, but cannot duplicate it.
  */
 export { onStickyRefused } from './awaited.ts';
-export { advanceNames, namesWakeMs } from './due.ts';
 export { nameListsOf } from './lists.ts';
-export { compareNames, onNames } from './spread.ts';
+export { compareNames, onNames } from './replicate.ts';
+export { advanceNames, namesWakeMs } from './schedule.ts';
 export { bindingsOf, isClusterSticky, stickyBindingAt } from './table.ts';
 export { onFindVm, onVmFound, vmReportsOf } from './vmLookup.ts';

@@ -23,7 +23,7 @@ import {
   type Turn,
   type VmLookup,
 } from '../state/index.ts';
-import { compareNames, onNames } from './spread.ts';
+import { compareNames, onNames } from './replicate.ts';
 
 /**
  * How many times the search for a VM's pods asks a silent peer. It counts rounds instead of time, because a time limit

@@ -4,21 +4,22 @@
  * Notifies: the agent, with the event `forgotten`.
  * Never: take space without a decision of its owner's guardians.
  */
-export { recoverDuringDrain } from './away.ts';
+
+export { ensureInReplica } from './acceptTransfers.ts';
+export { onBlockReclaimRequest, reclaimBlockFor } from './blockReclaim.ts';
 export { dropRecovery, dropRetired, knownGuardians, maxBackoffMs } from './cases.ts';
-export { holdDownFormerOwners, noteConfirmation, publishConfirmations } from './confirming.ts';
-export { publishedTakeBacks } from './endGrants.ts';
-export { onForwardedResult, sendForwardedRequests } from './errands.ts';
-export { forgetProblem, guardiansInContact } from './forgetProblems.ts';
-export { onBlockReclaimRequest, reclaimBlockFor } from './handOut.ts';
-export { emitForgotten, onForwardedRequest, resetFailedForgets } from './serving.ts';
-export { ensureInReplica } from './takeIn.ts';
-export { publishOwnRecords } from './unpublished.ts';
 export {
   checkGuardedRegisters,
   onCollect,
   onForget,
   settleLeavingGrants,
   withOwnVotes,
-} from './watchKept.ts';
-export { advanceRecoveries, onRecoveryAnswer } from './work.ts';
+} from './checkGuarded.ts';
+export { holdDownFormerOwners, noteConfirmation, publishConfirmations } from './confirmations.ts';
+export { recoverDuringDrain } from './duringDrain.ts';
+export { forgetProblem, guardiansInContact } from './forgetProblems.ts';
+export { onForwardedResult, sendForwardedRequests } from './forwardedRequests.ts';
+export { advanceRecoveries, onRecoveryAnswer } from './rounds.ts';
+export { emitForgotten, onForwardedRequest, resetFailedForgets } from './serving.ts';
+export { publishedTakeBacks } from './settleGrants.ts';
+export { publishOwnRecords } from './unpublished.ts';

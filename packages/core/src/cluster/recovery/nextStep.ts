@@ -13,7 +13,7 @@
  */
 
 import type { MemberId } from '../../crypto/types.ts';
-import { signRecord } from '../../entries/names.ts';
+import { signRecord } from '../../entries/idsAndSignatures.ts';
 import type { SignedRecord } from '../../entries/types.ts';
 import { durableCount, isReleaseConfirmed } from '../../estate/durable.ts';
 import { applyChange, type Change, type Estate, reclaimBodies } from '../../estate/index.ts';
@@ -26,9 +26,9 @@ import { isDurableInheritable, isLongSilent, isOwnSealed } from '../members/inde
 import { hasOwnQuorum, planReplacement, planSubstitution } from '../register/index.ts';
 import { isPublished } from '../replication/index.ts';
 import { estateOf, type RecoveryCase, type Turn } from '../state/index.ts';
-import { mayReclaimDeleted, maySealVacated } from './away.ts';
+import { reclaimRequestedBlocks } from './blockReclaim.ts';
 import { maxBackoffMs, type NextStep } from './cases.ts';
-import { settleGrants } from './endGrants.ts';
+import { mayReclaimDeleted, maySealVacated } from './duringDrain.ts';
 import {
   awaitedGuardians,
   forgetRefusal,
@@ -36,8 +36,13 @@ import {
   missingOrderRefusal,
   sealProblem,
 } from './forgetProblems.ts';
-import { reclaimRequestedBlocks } from './handOut.ts';
-import { collectOwnTransfers, isOwnerBack, recordAcceptedGrants, withCertificate } from './ours.ts';
+import {
+  collectOwnTransfers,
+  isOwnerBack,
+  recordAcceptedGrants,
+  withCertificate,
+} from './ownTransfers.ts';
+import { settleGrants } from './settleGrants.ts';
 import { publishUnpublished } from './unpublished.ts';
 
 /** Returns the next step of a recovery case. Also queues the writes that the case needs on this node. */

@@ -13,9 +13,9 @@ import {
 import { bootedNode, TestNode } from '../reducer/testNode.ts';
 import { sliceOf } from '../state/index.ts';
 import { dropRecovery, restartRecovery, startRecovery } from './cases.ts';
+import { checkGuardedRegisters } from './checkGuarded.ts';
+import { advanceRecoveries } from './rounds.ts';
 import { decidedCell, openCase, openCaseKind, owner } from './testCase.ts';
-import { checkGuardedRegisters } from './watchKept.ts';
-import { advanceRecoveries } from './work.ts';
 
 const tuning = { heartbeatMs: 1_000, reclaimMs: 10_000 };
 const set = setOf(2, 'a', 'h', 'i');

@@ -10,8 +10,7 @@ import { currentAcceptor, isBarredByCensus } from '../guarding/index.ts';
 import { isOwnSealed, isReachable, seemsAlive } from '../members/index.ts';
 import { type RecoveryCase, send, sliceOf, type Turn } from '../state/index.ts';
 import { isSelfGuardian, type NextStep, startRecovery } from './cases.ts';
-import { settleConfirmation } from './confirming.ts';
-import { buildAckChange } from './endGrants.ts';
+import { settleConfirmation } from './confirmations.ts';
 import {
   type ForgetRefusal,
   forgetProblem,
@@ -20,7 +19,8 @@ import {
   stillRunningRefusal,
   whyNoHeir,
 } from './forgetProblems.ts';
-import { type RegisterRead, withCertificate } from './ours.ts';
+import { type RegisterRead, withCertificate } from './ownTransfers.ts';
+import { buildAckChange } from './settleGrants.ts';
 
 /** Handles a forwarded request about a register that this node guards. */
 export function onForwardedRequest(

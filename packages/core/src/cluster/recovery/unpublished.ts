@@ -4,7 +4,7 @@
  * loses none.
  */
 
-import { recordId } from '../../entries/names.ts';
+import { recordId } from '../../entries/idsAndSignatures.ts';
 import type { SignedEntry } from '../../entries/types.ts';
 import type { Change, Estate } from '../../estate/index.ts';
 import { isInReplica } from '../replication/index.ts';

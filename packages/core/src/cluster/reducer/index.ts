@@ -7,7 +7,7 @@
 
 export { defaultTuning, estateOf, isSettled } from './deprecated.ts';
 export { previewForget } from './forgetPreview.ts';
-export { dispatchEvent } from './happenings.ts';
+export { dispatchEvent } from './internalEvents.ts';
 export { remediesOf } from './remedies.ts';
 export {
   minSilenceMs,

@@ -102,7 +102,7 @@ import {
   withdrawIdleBlocks,
 } from '../supply/index.ts';
 import { applyMembershipProof, onConnected, onDisconnected, onHello } from './connections.ts';
-import { runRegisterTimers } from './timetable.ts';
+import { runRegisterTimers } from './timers.ts';
 
 /** Passes an input to the module that handles it. */
 export function route(turn: Turn, input: Input): void {

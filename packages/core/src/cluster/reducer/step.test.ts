@@ -1,8 +1,8 @@
 // One test for each reason that step.ts gives for the order of its stages.
 import { describe, expect, it } from 'vitest';
 import { fakeSigner } from '../../crypto/index.ts';
+import { recordId, signMember } from '../../entries/idsAndSignatures.ts';
 import { signGiveUp, signProperties, signRevocation, signRuling } from '../../entries/index.ts';
-import { recordId, signMember } from '../../entries/names.ts';
 import type { ClusterEntry, MemberBody } from '../../entries/types.ts';
 import { setOf } from '../../register/fixtures.ts';
 import type { Input, Message } from '../contract/index.ts';

@@ -56,9 +56,9 @@ import {
   updateSmallPools,
 } from '../supply/index.ts';
 import { advanceCopyConfirmation } from './connections.ts';
-import { dispatchEvent } from './happenings.ts';
+import { dispatchEvent } from './internalEvents.ts';
 import { deliverLocalMessages, route } from './routes.ts';
-import { nextWakeMs } from './timetable.ts';
+import { nextWakeMs } from './timers.ts';
 
 /** The state after a step, and the effects for the shell to carry out. */
 export interface StepResult {

@@ -2,8 +2,8 @@
 import type { Cidr } from '../../address/types.ts';
 import { fakeSigner } from '../../crypto/index.ts';
 import type { MemberId, NetworkId } from '../../crypto/types.ts';
+import { recordId, signMember, signRecord, signRegister } from '../../entries/idsAndSignatures.ts';
 import { signAddition, signGiveUp } from '../../entries/index.ts';
-import { recordId, signMember, signRecord, signRegister } from '../../entries/names.ts';
 import type {
   MemberBody,
   RecordBody,

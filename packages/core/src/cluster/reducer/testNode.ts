@@ -22,7 +22,7 @@ import {
   type NodeState,
   type Turn,
 } from '../state/index.ts';
-import { dispatchEvent } from './happenings.ts';
+import { dispatchEvent } from './internalEvents.ts';
 import { alarmsOf, waitingOf } from './report.ts';
 import { step } from './step.ts';
 import { TestDisk, type Write } from './testDisk.ts';

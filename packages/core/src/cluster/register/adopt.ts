@@ -10,7 +10,7 @@ import { closeUnownedBlocks, quarantine, updateHoldDownTimers } from '../blocks/
 import { stepAcceptors } from '../guarding/index.ts';
 import { raiseAlarm, sliceOf, type Turn } from '../state/index.ts';
 import { recordOtherStart } from './clones.ts';
-import { storesRegisterAlone } from './inReach.ts';
+import { storesRegisterAlone } from './quorum.ts';
 
 /** Makes the decided value this node's estate, and at once closes the blocks that it lacks. */
 function adopt(turn: Turn, decided: DecidedCell<Estate>): void {

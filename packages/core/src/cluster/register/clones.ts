@@ -15,7 +15,7 @@ import { type DisownedStart, type Input, type Message, maxDisowned } from '../co
 import { stepAcceptors } from '../guarding/index.ts';
 import { connectedPeers, noteAwaitsOperator } from '../members/index.ts';
 import { isClone, send, sliceOf, type Turn } from '../state/index.ts';
-import { storesRegisterAlone } from './inReach.ts';
+import { storesRegisterAlone } from './quorum.ts';
 import { awaitOperator, storeCloneRecord } from './unconfirmed.ts';
 
 /** Loads what earlier starts stored about clones, and applies the operator's adoption. */

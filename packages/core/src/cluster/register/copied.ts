@@ -18,8 +18,8 @@ import {
   sliceOf,
   type Turn,
 } from '../state/index.ts';
-import { guardiansOf, storesRegisterAlone } from './inReach.ts';
 import { readOwnRegister } from './own.ts';
+import { guardiansOf, storesRegisterAlone } from './quorum.ts';
 import { markCopyConfirmed } from './unconfirmed.ts';
 
 /** Two quorums of this many guardians may share only one of them. */

@@ -18,18 +18,18 @@ import {
 } from '../members/index.ts';
 import { isBusy, shortenBackoff } from '../proposing/index.ts';
 import { isLargeCluster, mayOpenBlocks, sliceOf, type Turn } from '../state/index.ts';
-import { hasNonVoter } from './abstaining.ts';
-import { storesRegisterAlone } from './inReach.ts';
-import { isLongLost, noteReplaced, unreachableGuardians } from './lost.ts';
-import { changeGuardians } from './own.ts';
-import { needsGuardians } from './unguarded.ts';
 import {
   areConnected,
   connectTimeoutMs,
   isUnguarded,
   minGuardedMembers,
   wantedGuardians,
-} from './wanted.ts';
+} from './guardianChoice.ts';
+import { isLongLost, noteReplaced, unreachableGuardians } from './lostGuardians.ts';
+import { hasNonVoter } from './nonVoting.ts';
+import { changeGuardians } from './own.ts';
+import { storesRegisterAlone } from './quorum.ts';
+import { needsGuardians } from './unguarded.ts';
 
 /** Marks the choice of guardians as stale, after members joined, departed or changed. */
 export function markGuardiansStale({ state }: Turn): void {

@@ -8,7 +8,7 @@ import { isServing } from '../blocks/index.ts';
 import { ownHoldDownReport, stepAcceptors } from '../guarding/index.ts';
 import { raiseAlarm, send, sliceOf, type Turn } from '../state/index.ts';
 import { recordCloneReport, recordOtherStart } from './clones.ts';
-import { storesRegisterAlone } from './inReach.ts';
+import { storesRegisterAlone } from './quorum.ts';
 
 /** Sends the heartbeat when it is due, and counts one interval of silence for every member that this node guards. */
 export function sendHeartbeatIfDue(turn: Turn): boolean {

@@ -6,7 +6,6 @@
  * Never: overwrite a value that it has not read.
  */
 
-export { nonVotersIn } from './abstaining.ts';
 export {
   clearOtherStarts,
   disownedStarts,
@@ -23,8 +22,12 @@ export {
   rewriteIfRequested,
   withholdsVote,
 } from './copied.ts';
-export { checkLogForRollback, checkRecordsForRollback } from './doubts.ts';
-export { hasLostQuorum, resumeRestoredRegister, signLostQuorum } from './givenBack.ts';
+export {
+  minGuardedMembers,
+  pickOverloadedGuardian,
+  planReplacement,
+  planSubstitution,
+} from './guardianChoice.ts';
 export {
   ensureGuardians,
   isGuardianReviewDue,
@@ -32,7 +35,6 @@ export {
   onMemberReconnected,
 } from './guardians.ts';
 export { onHeartbeatReply, sendHeartbeatIfDue, sendLastHeartbeat } from './heartbeat.ts';
-export { type Guardians, guardiansOf, hasOwnQuorum, storesRegisterAlone } from './inReach.ts';
 export {
   confirmIfOnlyMember,
   hasConfirmedQuorum,
@@ -41,6 +43,7 @@ export {
   onSuspended,
   recoverFromIsolation,
 } from './isolated.ts';
+export { nonVotersIn } from './nonVoting.ts';
 export {
   closeOwnRegister,
   mayWriteRegister,
@@ -56,6 +59,9 @@ export {
   seedGuardians,
   takeDecided,
 } from './own.ts';
+export { type Guardians, guardiansOf, hasOwnQuorum, storesRegisterAlone } from './quorum.ts';
+export { hasLostQuorum, resumeRestoredRegister, signLostQuorum } from './restored.ts';
+export { checkLogForRollback, checkRecordsForRollback } from './rollback.ts';
 export {
   awaitsConfirmation,
   boot,
@@ -71,9 +77,3 @@ export {
 } from './start.ts';
 export { isOnlyMachineChanged, needsOperator } from './unconfirmed.ts';
 export { guardiansWaitMs, lacksGuardians, mayAcceptSpace, missingGuardians } from './unguarded.ts';
-export {
-  minGuardedMembers,
-  pickOverloadedGuardian,
-  planReplacement,
-  planSubstitution,
-} from './wanted.ts';

@@ -7,8 +7,8 @@
 import { alarm } from '../../diagnostics/index.ts';
 import { currentMembers } from '../members/index.ts';
 import { clearAlarm, type NodeState, raiseAlarm, sliceOf, type Turn } from '../state/index.ts';
-import { hasOwnQuorum, storesRegisterAlone } from './inReach.ts';
 import { readOwnRegister } from './own.ts';
+import { hasOwnQuorum, storesRegisterAlone } from './quorum.ts';
 
 /** True while the alarm `isolated` is raised. */
 export function isIsolated({ alarms }: NodeState): boolean {

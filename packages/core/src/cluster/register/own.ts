@@ -54,9 +54,9 @@ import {
   type Turn,
 } from '../state/index.ts';
 import { requeueIntents } from '../writes/index.ts';
-import { excludeUnready, recordVotingStatus } from './abstaining.ts';
 import { adoptDecided, adoptRead } from './adopt.ts';
 import { recordCloneReport } from './clones.ts';
+import { excludeUnready, recordVotingStatus } from './nonVoting.ts';
 
 /** A failed reconfiguration is retried after this long, and sooner during a drain. Milliseconds. */
 const reconfigureRetryMs = 5_000;

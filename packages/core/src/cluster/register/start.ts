@@ -24,9 +24,9 @@ import { estateOf, type NodeState, type StoredProof, sliceOf, type Turn } from '
 import { isChangePending, queueIntent } from '../writes/index.ts';
 import { startClones } from './clones.ts';
 import { awaitsHellos } from './copied.ts';
-import { arePeerCountersAhead, checkLogForRollback, checkRollbackAtStart } from './doubts.ts';
-import { storesRegisterAlone } from './inReach.ts';
 import { abortFirstReconfiguration, openOwnRegister, readOwnRegister } from './own.ts';
+import { storesRegisterAlone } from './quorum.ts';
+import { arePeerCountersAhead, checkLogForRollback, checkRollbackAtStart } from './rollback.ts';
 import { checkCopyAtStart, markCopyConfirmed } from './unconfirmed.ts';
 
 type Start = Extract<Input, { type: 'start' }>;
@@ -112,7 +112,7 @@ function hasUnnoticedGuardians({ state, env }: Turn): boolean {
 
 /**
  * Checks what a peer's `hello` says about this node: the latest epoch of its register, and the grants between the two.
- * If the peer knows more than the register does, the disk may have been rolled back (see doubts.ts).
+ * If the peer knows more than the register does, the disk may have been rolled back (see rollback.ts).
  */
 export function checkHelloCounters(
   turn: Turn,

@@ -17,7 +17,7 @@ import {
   unreachableMs,
 } from '../members/index.ts';
 import { isLargeCluster } from '../state/index.ts';
-import { minGuardedMembers } from './wanted.ts';
+import { minGuardedMembers } from './guardianChoice.ts';
 
 /**
  * A node stops waiting for a member as its first guardian after it has failed to reach it for this long. Milliseconds.

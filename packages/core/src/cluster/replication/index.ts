@@ -15,6 +15,13 @@ export {
   syncNextPeer,
 } from './compare.ts';
 export {
+  gossipUnsentIfDue,
+  gossipUpdate,
+  scheduleSyncNotice,
+  sendSyncNoticeIfDue,
+  unsentGossipAtMs,
+} from './gossip.ts';
+export {
   isCompleteRecord,
   isInReplica,
   isPublished,
@@ -31,10 +38,3 @@ export {
   sendMissingEntries,
   syncIfDue,
 } from './sync.ts';
-export {
-  gossipUnsentIfDue,
-  gossipUpdate,
-  scheduleSyncNotice,
-  sendSyncNoticeIfDue,
-  unsentGossipAtMs,
-} from './tell.ts';

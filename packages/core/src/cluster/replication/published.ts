@@ -1,6 +1,6 @@
 /** Checks whether a record is in the replicated set, where it survives the loss of this node. */
 import type { MemberId } from '../../crypto/types.ts';
-import { entryId, recordId, verifyRecord } from '../../entries/names.ts';
+import { entryId, recordId, verifyRecord } from '../../entries/idsAndSignatures.ts';
 import type { SignedRecord } from '../../entries/types.ts';
 import type { Estate } from '../../estate/index.ts';
 import type { Turn } from '../state/index.ts';

@@ -19,8 +19,8 @@ import {
   requestReverseSync,
   sendVector,
 } from './compare.ts';
+import { scheduleSyncNotice } from './gossip.ts';
 import { receiveUpdate } from './receive.ts';
-import { scheduleSyncNotice } from './tell.ts';
 
 /** Anti-entropy lists the entry ids of a range ("slice") with up to about this many, and subdivides a larger range. */
 const idsPerSlice = 2048;

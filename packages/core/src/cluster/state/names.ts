@@ -1,7 +1,7 @@
 /** The state of sticky names whose addresses follow them between nodes, and queries on it for other modules. */
 
 import type { Cidr } from '../../address/types.ts';
-import type { SeenName } from '../../claims/agent/seenNames.ts';
+import type { SeenName } from '../../claims/agent/observedNames.ts';
 import type { VmAddress, VmQuestion, VmReport } from '../../claims/messages/vmLookups.ts';
 import type { MemberId } from '../../crypto/types.ts';
 import type { PoolsByName } from '../../membership/pools.ts';

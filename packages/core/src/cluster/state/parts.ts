@@ -363,7 +363,7 @@ export interface BlockRequest {
   readonly atMs: number;
 }
 
-/** The recent allocation rate in one pool; see `supply/pace.ts`. */
+/** The recent allocation rate in one pool; see `supply/allocationRate.ts`. */
 export interface AllocationRate {
   readonly level: number;
   readonly headroom: number;

@@ -9,7 +9,7 @@ import { isClone, isLargeCluster, type NodeState, type State, sliceOf } from './
 export type LocalMessage = Extract<Message, { type: 'register' | 'registerAnswer' }>;
 
 /**
- * An internal event, by which a module notifies higher layers without knowing them. `reducer/happenings.ts` lists the
+ * An internal event, by which a module notifies higher layers without knowing them. `reducer/internalEvents.ts` lists the
  * handlers in order.
  */
 export type InternalEvent =

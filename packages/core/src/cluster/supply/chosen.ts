@@ -19,8 +19,8 @@ import {
   type Turn,
   unusablePrefixes,
 } from '../state/index.ts';
+import { hasUsableAddress } from './blockRequests.ts';
 import { pinnedBlocksOf } from './offlineUse.ts';
-import { hasUsableAddress } from './wishes.ts';
 
 /** Replaces the program's choice. A node that started without `chosenBlocks` ignores it. */
 export function onBlocksChosen({ state }: Turn, blocks: readonly Piece[]): void {

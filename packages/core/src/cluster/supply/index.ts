@@ -5,13 +5,16 @@
  * Emits: the effect `persistOffline`.
  * Never: request space that its reserve can supply.
  */
+
+export { usageEveryMs } from './allocationRate.ts';
+export { isCommitting } from './blockRequests.ts';
 export { eligibleBlock, ineligibleBlocks, onBlocksChosen, usableChosenBlocks } from './chosen.ts';
 export { offlineCount } from './offlineCount.ts';
 export {
   onOfflineStored,
   startOffline,
   updateOfflineRecord,
-} from './offlineMarks.ts';
+} from './offlineRecord.ts';
 export {
   isCutOff,
   isServingOffline,
@@ -20,7 +23,6 @@ export {
   pinnedBlocksOf,
   updateOfflineUse,
 } from './offlineUse.ts';
-export { usageEveryMs } from './pace.ts';
 export {
   advancePinning,
   membersBlockingPins,
@@ -29,15 +31,15 @@ export {
   pinsWakeMs,
   pollPinsSoon,
 } from './pinning.ts';
+export { updateSmallPools } from './smallPools.ts';
+export { acquireBlock, isTooFragmented } from './specificBlocks.ts';
 export {
   hasOnlyStickyLeft,
   isOfferPending,
   onOfferRefused,
   onSurveyAnswer,
   searchesWakeMs,
-} from './search.ts';
-export { updateSmallPools } from './small.ts';
-export { acquireBlock, isTooFragmented } from './sought.ts';
+} from './survey.ts';
 export {
   ensureSupply,
   onBlockWanted,
@@ -47,5 +49,4 @@ export {
   onWithdrawn,
   withdrawIdleBlocks,
 } from './watermarks.ts';
-export { isCommitting } from './wishes.ts';
 export { shedOutOfZoneSpace } from './zones.ts';

@@ -25,7 +25,7 @@ import {
   sliceOf,
   type Turn,
 } from '../state/index.ts';
-import { isOpenIn, isSameBlock } from './offlineMarks.ts';
+import { isOpenIn, isSameBlock } from './offlineRecord.ts';
 
 /**
  * A start tries to reach its guardians for this long before it uses offline blocks. A forgotten node or a clone that

@@ -7,7 +7,7 @@
  * 1. It is quarantined: it asks for nothing, and continues with its own reserve.
  * 2. It is not short, or its reserve has a suitable block: there is no urgent request.
  * 3. A migration fence is open, and the node has a block: it requests an unfenced block by name.
- * 4. A request would take blocks that others need, or bring unsuitable ones: it relies on the survey in `search.ts`.
+ * 4. A request would take blocks that others need, or bring unsuitable ones: it relies on the survey in `survey.ts`.
  * 5. Any block would do: it requests space urgently.
  * 6. The waiting ADD excludes addresses: it may request a block by name, and it requests space urgently unless it
  *    already has half of the pool in reserve.
@@ -22,9 +22,7 @@ import { countFreeAddresses, hasOpenOrOpening } from '../blocks/index.ts';
 import { isOutOfReserve, pickReserveBlocks } from '../exchange/index.ts';
 import { isDraining } from '../members/index.ts';
 import { fencedPrefixes, idleRate, type State, watermarksOf } from '../state/index.ts';
-import { lacksOffline } from './offlineMarks.ts';
-import { lowWatermark } from './pace.ts';
-import { isSearching } from './search.ts';
+import { lowWatermark } from './allocationRate.ts';
 import {
   batchSize,
   blocksNeeded,
@@ -32,7 +30,9 @@ import {
   hasHalfPoolInReserve,
   maxBlocksAtOnce,
   pickUsableBlock,
-} from './wishes.ts';
+} from './blockRequests.ts';
+import { lacksOffline } from './offlineRecord.ts';
+import { isSearching } from './survey.ts';
 
 /** The inputs from which `planSupply` decides whether to open blocks or request space. */
 export interface SupplyContext {
@@ -48,7 +48,7 @@ export interface SupplyContext {
 /** The actions that get a node enough free addresses of a pool, in the order in which it takes them. */
 interface Plan {
   readonly open: readonly Cidr[];
-  /** If set, the node requests one specific block. See `sought.ts`. */
+  /** If set, the node requests one specific block. See `specificBlocks.ts`. */
   readonly specificRequest?:
     | { readonly kind: 'unfenced'; readonly fence: Fence }
     | { readonly kind: 'confined'; readonly hasReserve: boolean };

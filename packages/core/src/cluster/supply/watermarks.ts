@@ -6,7 +6,7 @@
  * - A plugin's request leads to one write with enough blocks for the waiting ADDs, however often it is repeated.
  * - A block is withdrawn only if the remaining free addresses reach both the low watermark and `highFree`. The
  *   exceptions are a block without usable addresses, and space that a starved node waits for
- *   (`exchange/scarce.ts`).
+ *   (`exchange/starvation.ts`).
  * - A high rate of ADDs raises the low watermark up to `highFree`. That opens reserve blocks sooner, but causes no
  *   additional requests to other members.
  */
@@ -52,12 +52,7 @@ import {
   watermarksOf,
 } from '../state/index.ts';
 import { queueIntent } from '../writes/index.ts';
-import { releaseBlock } from './offlineMarks.ts';
-import { addAllocations, leadTimeMs, lowWatermark } from './pace.ts';
-import { planSupply } from './plan.ts';
-import { advanceSearches, beginSearch } from './search.ts';
-import { updateOnDemand, updateSmallPools } from './small.ts';
-import { acquireAllowedBlock, acquireUnfencedBlock, openArrivedBlocks } from './sought.ts';
+import { addAllocations, leadTimeMs, lowWatermark } from './allocationRate.ts';
 import {
   countFreeOutside,
   hasUsableAddress,
@@ -65,7 +60,12 @@ import {
   noteBacklog,
   recordBlockRequest,
   requestExclusions,
-} from './wishes.ts';
+} from './blockRequests.ts';
+import { releaseBlock } from './offlineRecord.ts';
+import { planSupply } from './plan.ts';
+import { updateOnDemand, updateSmallPools } from './smallPools.ts';
+import { acquireAllowedBlock, acquireUnfencedBlock, openArrivedBlocks } from './specificBlocks.ts';
+import { advanceSearches, beginSearch } from './survey.ts';
 import { shedOutOfZoneSpace } from './zones.ts';
 
 /** A plugin's request that arrives this soon after a block opened is assumed to predate that block. */

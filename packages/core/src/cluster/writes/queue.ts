@@ -6,7 +6,7 @@
 import { overlaps, prefixOf } from '../../address/index.ts';
 import type { Cidr } from '../../address/types.ts';
 import type { MemberId } from '../../crypto/types.ts';
-import { entryId } from '../../entries/names.ts';
+import { entryId } from '../../entries/idsAndSignatures.ts';
 import type { SignedEntry, SignedRecord } from '../../entries/types.ts';
 import type { Change } from '../../estate/index.ts';
 import {

@@ -3,7 +3,7 @@
  * May call: contract.
  * Never: draw from anything but the seed.
  */
-export { listedFates, randomFates } from './fates.ts';
+
 export {
   checkFaults,
   diskFaults,
@@ -13,5 +13,6 @@ export {
   isSpecial,
   mixFaults,
 } from './faults.ts';
+export { listedFates, randomFates } from './messageFaults.ts';
 export { mixTuning } from './mixTuning.ts';
 export { mixed, Random } from './random.ts';

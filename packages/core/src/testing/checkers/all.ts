@@ -1,9 +1,8 @@
 /** All checkers, fresh for one run. */
 
 import type { Checker } from '../contract/index.ts';
-import { stopsAfterRemoval } from './afterTheEnd.ts';
-import { offlineServedWithPeers } from './besidePeers.ts';
-import { boundedStorage } from './bounded.ts';
+import { allocationsSurvive } from './allocationsSurvive.ts';
+import { boundedStorage } from './boundedStorage.ts';
 import {
   checkpointPreservesState,
   noCheckpointFork,
@@ -13,12 +12,11 @@ import {
 import { spaceCoalesced } from './coalesced.ts';
 import { convergence, sameViews } from './convergence.ts';
 import { durableKept } from './durableKept.ts';
-import { grantedByOwner } from './givenByOwner.ts';
+import { grantedByOwner } from './grantedByOwner.ts';
 import { grownSafely } from './grownSafely.ts';
-import { deadGuardiansReplaced } from './guarded.ts';
+import { deadGuardiansReplaced } from './guardiansReplaced.ts';
 import { vmKeepsAddress } from './guestAddress.ts';
 import { safeHandover } from './handedOver.ts';
-import { allocationsSurvive } from './keptAnswers.ts';
 import { liveInOpenBlocks } from './liveCommitted.ts';
 import { liveOnce } from './liveOnce.ts';
 import { namesKnown } from './namesKnown.ts';
@@ -28,6 +26,7 @@ import { donorNotDrained } from './notDrained.ts';
 import { noFencedAllocation } from './notFenced.ts';
 import { notStarved } from './notStarved.ts';
 import { offlineBlocksExpire, offlineBlocksRetained, offlineBlocksServed } from './offline.ts';
+import { offlineServedWithPeers } from './offlineWithPeers.ts';
 import { ownedOnce } from './ownerCounts.ts';
 import { onlyPinsOpened, pinsRespected } from './pins.ts';
 import { noExcludedAllocation, withinRanges } from './poolRules.ts';
@@ -36,6 +35,7 @@ import { deadSpaceReclaimed } from './reclaimed.ts';
 import { requestServed } from './requestServed.ts';
 import { risingVersions } from './risingVersions.ts';
 import { spaceRequestsServed } from './served.ts';
+import { stopsAfterRemoval } from './stopsAfterRemoval.ts';
 import { unconfirmedDisk } from './unconfirmedDisk.ts';
 import { unionLaws } from './unionLaws.ts';
 import { movedToZone, withinZone } from './zones.ts';

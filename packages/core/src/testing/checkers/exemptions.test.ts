@@ -13,14 +13,14 @@ import { hasVoidAdmission, isMisledByFastClock } from '../truth/internal.ts';
 import type { Cluster } from '../world/index.ts';
 import { noCheckpointFork } from './checkpointsSafe.ts';
 import { convergence } from './convergence.ts';
-import { grantedByOwner } from './givenByOwner.ts';
+import { grantedByOwner } from './grantedByOwner.ts';
 import { safeHandover } from './handedOver.ts';
 import { liveOnce } from './liveOnce.ts';
 import { noFencedAllocation } from './notFenced.ts';
 import { blockTimeoutMs, notStarved, recoveryGraceMs } from './notStarved.ts';
 import { ownedOnce } from './ownerCounts.ts';
+import { ReclaimedBlocks } from './reclaimedBlocks.ts';
 import { spaceRequestsServed } from './served.ts';
-import { ReclaimedBlocks } from './takenBlocks.ts';
 
 function stage(size: number): { cluster: Cluster; one: SimNode; other: SimNode } {
   const cluster = settledCluster(size);

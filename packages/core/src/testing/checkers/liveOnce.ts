@@ -5,7 +5,7 @@ import { isNamedInCensus, wasGivenUp } from '../truth/index.ts';
 import { DetectedClones } from './detectedClones.ts';
 import { isVm } from './handedOver.ts';
 import { ActivePins } from './pins.ts';
-import { ReclaimedBlocks } from './takenBlocks.ts';
+import { ReclaimedBlocks } from './reclaimedBlocks.ts';
 
 /** One container's use of an address. */
 interface AddressUse {

@@ -1,6 +1,6 @@
 /** S3: for every address, owners plus deliverable grants are exactly one. No leak, no duplicate. */
 
-import { recordId } from '../../entries/names.ts';
+import { recordId } from '../../entries/idsAndSignatures.ts';
 import type { RecordBody } from '../../entries/types.ts';
 import type { Estate, Holding, OutboxEntry } from '../../estate/types.ts';
 import type { Checker, Machine, World } from '../contract/index.ts';

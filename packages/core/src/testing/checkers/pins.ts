@@ -2,7 +2,7 @@
 import type { Input } from '../../cluster/contract/index.ts';
 import type { Checker, Machine } from '../contract/index.ts';
 import { changedHoldings } from '../truth/index.ts';
-import { ForgetNowCommands } from './nowCommands.ts';
+import { ForgetNowCommands } from './forgetNowCommands.ts';
 
 /** The numbers of the blocks that a machine's disk pins. */
 export function pinsOnDisk({ cluster, disk }: Machine): readonly number[] {

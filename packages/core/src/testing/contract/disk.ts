@@ -7,7 +7,7 @@ import type {
 } from '../../cluster/contract/index.ts';
 import type { MemberId } from '../../crypto/types.ts';
 import type { Estate } from '../../estate/types.ts';
-import type { AcceptorRecord } from '../../register/judgement.ts';
+import type { AcceptorRecord } from '../../register/acceptorAnswers.ts';
 import type { Versioned } from '../../register/types.ts';
 import type { Update } from '../../replica/types.ts';
 

@@ -3,7 +3,7 @@
  * report a violation. For example, an address that a Byzantine member granted twice may be live on two nodes.
  */
 import type { Estate, OutboxEntry } from '../../estate/types.ts';
-import type { AcceptorRecord } from '../../register/judgement.ts';
+import type { AcceptorRecord } from '../../register/acceptorAnswers.ts';
 
 /** The incidents of one run that limit its guarantees. */
 export interface Incidents {

@@ -4,7 +4,7 @@ import type { MemberId, NetworkId, Signer, Verify } from '../../crypto/types.ts'
 import type { Estate } from '../../estate/types.ts';
 import type { Genesis } from '../../membership/types.ts';
 import type { Pool } from '../../pool/types.ts';
-import type { Encoding } from '../../replica/hostile.ts';
+import type { Encoding } from '../../replica/byzantine.ts';
 import type { Ledger } from '../../replica/ledger.ts';
 import type { Replica, Update } from '../../replica/types.ts';
 import type { Checker } from './checker.ts';

@@ -1,10 +1,10 @@
 /** The run directory of a simulated node, implemented by a model or by the real claims code. */
 import type { Cidr } from '../../address/types.ts';
-import type { SeenName } from '../../claims/agent/seenNames.ts';
+import type { SeenName } from '../../claims/agent/observedNames.ts';
 import type { HandoverRole } from '../../claims/allocation/handover.ts';
+import type { SpaceWish } from '../../claims/messages/blockRequests.ts';
 import type { NameList } from '../../claims/messages/namesFile.ts';
 import type { VmQuestion, VmReport } from '../../claims/messages/vmLookups.ts';
-import type { SpaceWish } from '../../claims/messages/wanted.ts';
 import type { BlockStock, BlockUsage } from '../../cluster/contract/index.ts';
 import type { PoolsByName } from '../../membership/pools.ts';
 import type { Disk } from './disk.ts';

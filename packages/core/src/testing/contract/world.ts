@@ -17,7 +17,7 @@ import type {
 import type { Estate, GuardianSet } from '../../estate/types.ts';
 import type { Genesis } from '../../membership/types.ts';
 import type { Pool, Properties } from '../../pool/types.ts';
-import type { AcceptorRecord } from '../../register/judgement.ts';
+import type { AcceptorRecord } from '../../register/acceptorAnswers.ts';
 import type { Accepted } from '../../register/messages.ts';
 import type { Versioned } from '../../register/types.ts';
 import type { Replica, Update, Vector } from '../../replica/types.ts';

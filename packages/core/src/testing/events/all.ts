@@ -1,5 +1,6 @@
 /** Lists all events that a run can apply to a cluster. */
 import type { FaultEvent } from '../contract/index.ts';
+import { equivocate, forge, oversize, replayRecord, requestFloodEvent } from './byzantine.ts';
 import { churn, flap } from './churn.ts';
 import { add, addAgain, del, delAgain, requestAddressEvent, retry, surge } from './containers.ts';
 import {
@@ -12,7 +13,6 @@ import {
   reboot,
   tornWrite,
 } from './crashes.ts';
-import { clone, diskFull, lostTail, lostWrite, restore, rollback, wipe } from './disks.ts';
 import {
   die,
   dieDespiteQuorum,
@@ -23,20 +23,20 @@ import {
   revive,
   runAfterRemoval,
   wrongForget,
-} from './ends.ts';
+} from './departures.ts';
+import { clone, diskFull, lostTail, lostWrite, restore, rollback, wipe } from './disks.ts';
 import { falseCheckpoint, falseProposal, voteTwice } from './falseCheckpoints.ts';
-import { falseMessageEvent, otherClusterEvent } from './lies.ts';
-import { equivocate, forge, oversize, replayRecord, requestFloodEvent } from './malice.ts';
+import { falseMessageEvent, otherClusterEvent } from './falseMessages.ts';
+import { forgedControlEvent } from './forgedControl.ts';
 import { join, revoke } from './membership.ts';
 import { migrate } from './migration.ts';
 import { migrateVm, moveName } from './names.ts';
 import { connectionLimit, disconnect, flood, oneWay, partition, refuseDials } from './networks.ts';
+import { nonMemberEvent } from './nonMember.ts';
 import { rebootCutOff, setOffline } from './offline.ts';
 import { announce, deleteRunDirLinks, resolveDisputesEvent, wipeRunDir } from './operators.ts';
 import { addPool, exclude, growPool, restrict } from './pools.ts';
-import { forgedControlEvent } from './slander.ts';
 import { machineIdChangeEvent, startAloneEvent, stop, upgrade } from './starts.ts';
-import { nonMemberEvent } from './stranger.ts';
 import { clockFreeze, clockJump, clockSkew, pause, slow } from './times.ts';
 import { withhold } from './withhold.ts';
 

@@ -3,7 +3,7 @@ import { voteEnvelopeOwner } from '../../checkpoint/index.ts';
 import type { Input } from '../../cluster/contract/index.ts';
 import { estateOf, type Intent, type NodeState } from '../../cluster/state/index.ts';
 import { toHex } from '../../crypto/index.ts';
-import { entryId } from '../../entries/names.ts';
+import { entryId } from '../../entries/idsAndSignatures.ts';
 import type { SignedRecord } from '../../entries/types.ts';
 import { applyChange } from '../../estate/index.ts';
 import type { Machine } from '../contract/index.ts';

@@ -1,7 +1,7 @@
 /** The events in which guardians are replaced or lose their connections at intervals below the reclaim delay. */
 import type { FaultEvent } from '../contract/index.ts';
 import { defineFault } from './define.ts';
-import { die } from './ends.ts';
+import { die } from './departures.ts';
 import { nodeAt } from './pick.ts';
 
 /** The most nodes in one run, including dead ones. */

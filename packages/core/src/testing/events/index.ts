@@ -8,7 +8,7 @@ export { action, actionText } from './action.ts';
 export { allFaultEvents } from './all.ts';
 export { containerHoldings } from './containerSpace.ts';
 export { waitForAddress } from './containers.ts';
+export { tellForget, tellGiveUp } from './departures.ts';
 export { durableEvents } from './durable.ts';
-export { tellForget, tellGiveUp } from './ends.ts';
 export { nodeAt, rateOf } from './pick.ts';
 export { survivableFaultEvents } from './survivable.ts';

@@ -4,7 +4,7 @@ import { bury } from '../machine/index.ts';
 import { canLose, isRetiredIn } from '../truth/index.ts';
 import { hasVoidAdmission } from '../truth/internal.ts';
 import { defineFault } from './define.ts';
-import { minGuardedNodes } from './ends.ts';
+import { minGuardedNodes } from './departures.ts';
 import { nodeAt } from './pick.ts';
 
 /** Joins stop at this many living nodes, or at `maxTotalNodes` nodes including dead ones. */

@@ -1,5 +1,5 @@
 /** The container runtime of one machine: it starts containers, asks for addresses, and stops them. */
-import type { SpaceWish } from '../../claims/messages/wanted.ts';
+import type { SpaceWish } from '../../claims/messages/blockRequests.ts';
 import type { Container, Containers, Machine } from '../contract/index.ts';
 import type { Confirmation } from './confirmation.ts';
 import { syncStickyNames } from './names.ts';

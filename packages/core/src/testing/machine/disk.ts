@@ -4,7 +4,7 @@
  */
 import type { CloneRecord, Input, OfflineMarks } from '../../cluster/contract/index.ts';
 import type { Estate } from '../../estate/types.ts';
-import type { AcceptorRecord } from '../../register/judgement.ts';
+import type { AcceptorRecord } from '../../register/acceptorAnswers.ts';
 import type { Versioned } from '../../register/types.ts';
 import type { Update } from '../../replica/types.ts';
 import type { Disk, Snapshot } from '../contract/index.ts';

@@ -10,5 +10,5 @@ export { SimDisk } from './disk.ts';
 export type { Handover } from './inner.ts';
 export { ModelRunDir } from './modelRunDir.ts';
 export { SimNode } from './node.ts';
+export { bury } from './operatorResponse.ts';
 export { DiskMemory, ReplicaMemory, SharedMemory } from './replicaMemory.ts';
-export { bury } from './response.ts';

@@ -1,2 +1,7 @@
 /** For the other folders of the simulator. Unlike index.ts, this is not a public entry point. */
-export { forgetOutcomes, isForgetPending, isForgetUnderWay, refusalSettlesMs } from './response.ts';
+export {
+  forgetOutcomes,
+  isForgetPending,
+  isForgetUnderWay,
+  refusalSettlesMs,
+} from './operatorResponse.ts';

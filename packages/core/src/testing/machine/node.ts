@@ -28,11 +28,11 @@ import type {
   World,
 } from '../contract/index.ts';
 import { Clock } from '../time/index.ts';
-import { performEffect } from './carryOut.ts';
 import { Confirmation, wallMsOf } from './confirmation.ts';
 import { SimContainers } from './containers.ts';
 import type { ForgetOutcome, Handover } from './inner.ts';
 import { syncStickyNames } from './names.ts';
+import { performEffect } from './performEffect.ts';
 import { publishPools } from './publishPools.ts';
 import { crashesAfterSend, crashIfDue } from './writing.ts';
 

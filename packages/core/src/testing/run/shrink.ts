@@ -10,13 +10,13 @@
  */
 import type { Action, NetFault, RunOptions, Script, Violation } from '../contract/index.ts';
 import { type DeedScript, faultEventsOf, withActionNames, withDeedNames } from './deprecated.ts';
-import { simulate } from './simulate.ts';
 import {
   type ExplicitScript,
   type FailurePredicate,
   isExplicitScript,
   shrinkNumbers,
-} from './smaller.ts';
+} from './shrinkNumbers.ts';
+import { simulate } from './simulate.ts';
 
 type Event = { readonly action: Action } | { readonly net: NetFault };
 

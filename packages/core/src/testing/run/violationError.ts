@@ -4,8 +4,8 @@ import type { RunOptions, Script, Violation } from '../contract/index.ts';
 import { actionText } from '../events/index.ts';
 import { faultEventsOf } from './deprecated.ts';
 import { type ShrinkLimits, type Shrunk, shrink } from './shrink.ts';
+import { isExplicitScript } from './shrinkNumbers.ts';
 import { type Outcome, simulate } from './simulate.ts';
-import { isExplicitScript } from './smaller.ts';
 
 /** How many events and history lines the report prints. `script` has all events. */
 const maxShownLines = 20;

@@ -3,5 +3,6 @@
  * May call: no other module.
  * Never: let a node read an entry that has not reached it.
  */
+
+export { Shelf } from './replicaCache.ts';
 export { SharedReplica } from './sharedReplica.ts';
-export { Shelf } from './shelf.ts';

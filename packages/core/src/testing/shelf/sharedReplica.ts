@@ -8,7 +8,7 @@ import { findNonMemberLogs, type Log, type Offer } from '../../replica/log.ts';
 import { type EntryCheck, PlainReplica, plainPacker } from '../../replica/plainReplica.ts';
 import type { EntrySet } from '../../replica/set.ts';
 import type { Place } from '../../replica/types.ts';
-import type { Copy, Shelf } from './shelf.ts';
+import type { Copy, Shelf } from './replicaCache.ts';
 
 /** An empty change of the view. Shared replicas do not compute the real one, because no simulated node uses it. */
 const emptyChange: Taken['change'] = { changed: [], disputes: [] };

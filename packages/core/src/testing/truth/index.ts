@@ -6,7 +6,7 @@
  * Never: trust a node's belief about ownership: only stored state counts.
  */
 export { changedHoldings, isCounterDropped, newEntries } from './changes.ts';
-export { grantsToRetired, SimGivenUp } from './givenUp.ts';
+export { grantsToRetired, SimGivenUp } from './forceForgotten.ts';
 export {
   followsUntold,
   givesWhatIsThere,
@@ -17,8 +17,6 @@ export {
   isBehindDoubleGrant,
   isKeptByLeavers,
 } from './limits.ts';
-export { OldAllocator, type OldMachine } from './oldAllocator.ts';
-export { SimRegisters } from './registers.ts';
 export {
   isFenced,
   isLost,
@@ -30,5 +28,7 @@ export {
   isStopped,
   isWrittenOff,
   wasGivenUp,
-} from './standing.ts';
+} from './memberStatus.ts';
+export { OldAllocator, type OldMachine } from './oldAllocator.ts';
+export { SimRegisters } from './registers.ts';
 export { allowCopy, allowGoBack, allowGoBackAgain, canLose } from './survival.ts';

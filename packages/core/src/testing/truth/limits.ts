@@ -10,7 +10,7 @@ import type { OutboxEntry } from '../../estate/types.ts';
 import { guardianKey, quorumOf } from '../../register/quorum.ts';
 import { isRetired } from '../../replica/checkpoints.ts';
 import type { Machine, World } from '../contract/index.ts';
-import { isFenced } from './standing.ts';
+import { isFenced } from './memberStatus.ts';
 
 /**
  * True if the member's register has permanently lost its quorum: too many guardians are dead, have stopped voting, or

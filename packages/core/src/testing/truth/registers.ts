@@ -6,8 +6,8 @@
  * older version, and that an owner with guardians stores only decided values.
  */
 import type { Estate, GuardianSet } from '../../estate/types.ts';
+import type { AcceptorRecord } from '../../register/acceptorAnswers.ts';
 import { compareBallots, guardianKey, quorumOf } from '../../register/index.ts';
-import type { AcceptorRecord } from '../../register/judgement.ts';
 import type { Accepted } from '../../register/messages.ts';
 import type { Ballot, Versioned } from '../../register/types.ts';
 import type { Machine, Registers, World } from '../contract/index.ts';

@@ -1,7 +1,7 @@
 /** Decides whether a failure, rollback or clone of a node is one that registers are documented to survive. */
 import type { Estate } from '../../estate/types.ts';
+import type { AcceptorRecord } from '../../register/acceptorAnswers.ts';
 import { compareBallots } from '../../register/ballot.ts';
-import type { AcceptorRecord } from '../../register/judgement.ts';
 import { guardianKey, quorumOf } from '../../register/quorum.ts';
 import type { Disk, Machine, WentBack, World } from '../contract/index.ts';
 import { storeKeyOf } from './limits.ts';

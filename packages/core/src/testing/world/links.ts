@@ -16,10 +16,10 @@ import type {
   World,
 } from '../contract/index.ts';
 import { describeInput } from './history.ts';
+import { Latency } from './latency.ts';
+import { LinkTable, pairId } from './linkTable.ts';
 import { Peering } from './peering.ts';
 import { Relay } from './relay.ts';
-import { Latency } from './travel.ts';
-import { LinkTable, pairId } from './wires.ts';
 
 const maxConcurrentUpdates = 2;
 /** The number of hops in which an update reaches all of 5,000 nodes. */

@@ -3,7 +3,7 @@
  * keeps dialling its chosen peers, and other connections close when they are idle.
  */
 import type { Machine, World } from '../contract/index.ts';
-import type { Latency } from './travel.ts';
+import type { Latency } from './latency.ts';
 
 /** The idle timeout of a connection that neither node wants to keep, in milliseconds. */
 const idleTimeoutMs = 60_000;

@@ -12,7 +12,7 @@ import type { MemberId } from '@hedgerow/core/crypto';
 import { encodeEntry, type MembershipEntry, signAdmission } from '@hedgerow/core/entries';
 import { isRetired } from '@hedgerow/core/internal/checkpoint';
 import type { Log } from '../../contract/log.ts';
-import { withMemberId } from '../../host/machine/told.ts';
+import { withMemberId } from '../../host/machine/announcement.ts';
 import { loadAuthorityKey, seedOf, signerOf, verify } from '../../identity/keys/index.ts';
 import {
   type Invitation,

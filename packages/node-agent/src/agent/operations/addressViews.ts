@@ -24,9 +24,9 @@ import type { Pool } from '@hedgerow/core/pool';
 import type { AddressDetail, BlockAddress, BlockReport } from '../../contract/addresses.ts';
 import { nodeFiles } from '../../rundir/index.ts';
 import { addressLocation, effectiveCooldownMs, runLocation } from '../runtime/assemble.ts';
+import { type PoolSources, unavailableOnNode } from '../runtime/localPools.ts';
 import type { Parts } from '../runtime/parts.ts';
 import { allPools } from '../runtime/poolKinds.ts';
-import { type PoolSources, unavailableOnNode } from '../runtime/poolsHere.ts';
 import { causesAt, type UnavailablePrefix } from '../runtime/unavailable.ts';
 import { showShared } from './sharedViews.ts';
 

@@ -6,8 +6,8 @@ import { stickyBindingAt } from '@hedgerow/core/internal/names';
 import { holdDownLeftMs } from '@hedgerow/core/internal/recovery';
 import type { Pool } from '@hedgerow/core/pool';
 import { addressOptionKinds, allocate as allocateOn } from '../../allocator/allocate.ts';
-import { type AllocatorContext, nodeHost } from '../../allocator/ground.ts';
-import { release as releaseOn } from '../../allocator/held.ts';
+import { release as releaseOn } from '../../allocator/allocations.ts';
+import { type AllocatorContext, nodeHost } from '../../allocator/context.ts';
 import type {
   AddressMethods,
   AttachmentName,

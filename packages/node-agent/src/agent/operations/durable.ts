@@ -22,7 +22,7 @@ import { durableLevel } from '@hedgerow/core/internal/levels';
 import { hasConfirmedQuorum } from '@hedgerow/core/internal/recovery';
 import type { Pool } from '@hedgerow/core/pool';
 import { addressOptionKinds } from '../../allocator/allocate.ts';
-import { allocationOf } from '../../allocator/ground.ts';
+import { allocationOf } from '../../allocator/context.ts';
 import type {
   DurableAllocation,
   DurableMethods,

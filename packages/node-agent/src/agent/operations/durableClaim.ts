@@ -5,12 +5,12 @@ import { bookPool } from '@hedgerow/core/book';
 import { durableNetwork } from '@hedgerow/core/internal/durableClaims';
 import type { Pool } from '@hedgerow/core/pool';
 import { allocate } from '../../allocator/allocate.ts';
-import { type AllocatorContext, nodeHost } from '../../allocator/ground.ts';
+import { type AllocatorContext, nodeHost } from '../../allocator/context.ts';
 import type { DurableRequest } from '../../contract/durable.ts';
 import { nameToLabel } from '../../support/holderNames.ts';
 import { runLocation } from '../runtime/assemble.ts';
+import { type PoolSources, unavailableOnNode } from '../runtime/localPools.ts';
 import type { Parts } from '../runtime/parts.ts';
-import { type PoolSources, unavailableOnNode } from '../runtime/poolsHere.ts';
 import { adoptAdvice, needsAdoption } from './adoption.ts';
 
 /** The parts that `claimAddress` needs. */

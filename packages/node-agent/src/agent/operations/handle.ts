@@ -3,7 +3,7 @@
 import { checkOptions, ok, type Result, refuse } from '@hedgerow/core';
 import type { Agent } from '../../contract/agent.ts';
 import { warnOfUnknown } from '../../support/unknownOptions.ts';
-import type { EventBuffer } from '../runtime/outlet.ts';
+import type { EventBuffer } from '../runtime/eventBuffer.ts';
 import { withRanges } from '../runtime/ownRanges.ts';
 import type { Parts } from '../runtime/parts.ts';
 import { isAllocatingState, servesUnconfirmed } from '../status/readiness.ts';

@@ -12,8 +12,8 @@ import type { PoolCounts } from '../../contract/addresses.ts';
 import { claimedNames, nodeFiles } from '../../rundir/index.ts';
 import type { Steps } from '../../support/turns.ts';
 import { effectiveCooldownMs, runLocation } from '../runtime/assemble.ts';
+import { unavailableOnNode } from '../runtime/localPools.ts';
 import type { Parts } from '../runtime/parts.ts';
-import { unavailableOnNode } from '../runtime/poolsHere.ts';
 import {
   categoryOf,
   causesAt,

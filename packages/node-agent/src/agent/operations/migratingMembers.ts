@@ -18,9 +18,9 @@ import { scanAddresses } from '../../host/leaks/index.ts';
 import { formatList } from '../../support/text.ts';
 import { outdatedMembers } from '../admission/levels.ts';
 import type { Parts } from '../runtime/parts.ts';
-import { decodeAnswer } from '../status/about.ts';
+import { decodeAnswer } from '../status/nodeSummary.ts';
 import { queryNode } from '../status/nodes.ts';
-import { holdOrphans, isImporting } from './strays.ts';
+import { holdOrphans, isImporting } from './migrationOrphans.ts';
 
 /** The feature level from which agents obey fences. */
 const fenceLevel = 1;

@@ -10,7 +10,7 @@ import {
 } from '@hedgerow/core/internal/nameLog';
 import type { Pool } from '@hedgerow/core/pool';
 import { checkChains } from '../../allocator/chains.ts';
-import { allocationOf } from '../../allocator/ground.ts';
+import { allocationOf } from '../../allocator/context.ts';
 import type {
   DurableAllocation,
   DurableList,

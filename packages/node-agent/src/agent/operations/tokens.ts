@@ -4,7 +4,7 @@ import type { MemberId } from '@hedgerow/core/crypto';
 import type { Role } from '@hedgerow/core/entries';
 import { isRetired } from '@hedgerow/core/internal/checkpoint';
 import type { Prepared, TokenMethods, TokenReport } from '../../contract/tokens.ts';
-import { tokenDialAddresses, withMemberId } from '../../host/machine/told.ts';
+import { tokenDialAddresses, withMemberId } from '../../host/machine/announcement.ts';
 import { createKey, seedOf, signerOf } from '../../identity/keys/index.ts';
 import {
   decodeInvitation,

@@ -11,7 +11,7 @@ import type { Pool } from '@hedgerow/core/pool';
 import type { Replica } from '@hedgerow/core/replica';
 import type { AgentEvents, AgentOptions } from '../../contract/agent.ts';
 import { type Log, silentLog } from '../../contract/log.ts';
-import { nodeName } from '../../host/machine/told.ts';
+import { nodeName } from '../../host/machine/announcement.ts';
 import { areSameNetworks, type HostNetwork, OwnForwarding } from '../../host/network/index.ts';
 import { signerOf, verify } from '../../identity/keys/index.ts';
 import {

@@ -3,7 +3,7 @@ import type { Alarm } from '@hedgerow/core/cluster';
 import { adviceForUp } from '@hedgerow/core/internal/diagnostics';
 import type { AgentOptions } from '../../contract/agent.ts';
 import type { RecoveryStatus, Status, StatusAdvice } from '../../contract/status.ts';
-import { rewordForLibrary } from '../../wording/inCalls.ts';
+import { rewordForLibrary } from '../../wording/libraryAdvice.ts';
 
 interface AdviceTexts {
   readonly status: string;

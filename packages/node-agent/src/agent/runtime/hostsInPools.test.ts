@@ -1,8 +1,8 @@
 import { must } from '@hedgerow/core';
 import { parsePoolSpec } from '@hedgerow/core/pool';
 import { expect, it, vi } from 'vitest';
+import { hostsInPools } from './localPools.ts';
 import type { Parts } from './parts.ts';
-import { hostsInPools } from './poolsHere.ts';
 
 it('hostsInPools scans the members again only after they or the pools have changed', () => {
   const members = new Map([

@@ -15,8 +15,8 @@ import { poolInZone } from '@hedgerow/core/internal/zones';
 import type { Pool } from '@hedgerow/core/pool';
 import { isAllocatable } from '../../host/machine/poolAddresses.ts';
 import { hostPrefix } from '../../support/addresses.ts';
+import { type PoolSources, unavailableOnNode, withExclusions } from './localPools.ts';
 import type { Parts, PoolFiles } from './parts.ts';
-import { type PoolSources, unavailableOnNode, withExclusions } from './poolsHere.ts';
 import { prefixesWithCause, type UnavailablePrefix } from './unavailable.ts';
 
 /** The most prefixes of hosts, routers and foreign machines in one file. Plugins parse them at each ADD. */

@@ -2,7 +2,7 @@ import { must } from '@hedgerow/core';
 import { runPlace } from '@hedgerow/core/claims';
 import { expect, it, onTestFinished } from 'vitest';
 import { allocate } from '../../allocator/allocate.ts';
-import { nodeHost } from '../../allocator/ground.ts';
+import { nodeHost } from '../../allocator/context.ts';
 import { claimedNames, nodeFiles, PreviousAddresses } from '../../rundir/index.ts';
 import * as run from '../../rundir/testRun.ts';
 import { runAllSteps } from '../../support/turns.ts';

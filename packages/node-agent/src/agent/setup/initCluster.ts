@@ -27,7 +27,7 @@ import {
 import { checkAbsolute } from '../../support/absolute.ts';
 import { removeDurably } from '../../support/disk.ts';
 import { warnOfUnknown } from '../../support/unknownOptions.ts';
-import { type Born, createMember, readExistingMember } from './born.ts';
+import { type Born, createMember, readExistingMember } from './createMember.ts';
 
 /** Options of `initCluster`. */
 export interface InitOptions {

@@ -32,7 +32,7 @@ import { checkAbsolute } from '../../support/absolute.ts';
 import { rmdirDurably } from '../../support/disk.ts';
 import { warnOfUnknown } from '../../support/unknownOptions.ts';
 import type { JoinQuestion } from '../../transport/index.ts';
-import { type Born, createMember } from './born.ts';
+import { type Born, createMember } from './createMember.ts';
 import { resolveStagedCluster } from './initCluster.ts';
 
 /** Options of `joinCluster`. */

@@ -7,8 +7,8 @@ import type { Alarm } from '@hedgerow/core/cluster';
 import { alarm } from '@hedgerow/core/internal/diagnostics';
 import { announcedInPool } from '../../host/machine/poolAddresses.ts';
 import type { ForeignMachines } from '../runtime/findings.ts';
+import { hostsInPools } from '../runtime/localPools.ts';
 import type { Parts } from '../runtime/parts.ts';
-import { hostsInPools } from '../runtime/poolsHere.ts';
 
 /** The alarms `duplicate` of all causes. */
 export function duplicateAlarms({

@@ -9,7 +9,7 @@ import { hostPrefix, validAddresses } from '../../support/addresses.ts';
 import { probeNetwork } from '../../support/holderNames.ts';
 import { addressLocation } from '../runtime/assemble.ts';
 import type { Parts } from '../runtime/parts.ts';
-import { decodeAnswer } from './about.ts';
+import { decodeAnswer } from './nodeSummary.ts';
 
 const maxAddresses = 16;
 const routesSchema = z.object({

@@ -4,7 +4,7 @@ import { encode } from 'cborg';
 import * as z from 'zod';
 import type { NodeAlarm, NodeReport, NodeTold } from '../../contract/status.ts';
 import type { Parts } from '../runtime/parts.ts';
-import { decodeAnswer, decodeSummary, ownSummary } from './about.ts';
+import { decodeAnswer, decodeSummary, ownSummary } from './nodeSummary.ts';
 import { isUnconnectedByDesign } from './peers.ts';
 import { statusOf } from './reports.ts';
 

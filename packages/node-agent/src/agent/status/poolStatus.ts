@@ -9,7 +9,7 @@ import {
 } from '@hedgerow/core/internal/recovery';
 import type { Pool } from '@hedgerow/core/pool';
 import type { PoolStatus } from '../../contract/status.ts';
-import { isBlockClosed, type PoolSources, unavailableOnNode } from '../runtime/poolsHere.ts';
+import { isBlockClosed, type PoolSources, unavailableOnNode } from '../runtime/localPools.ts';
 import { reportedSize } from './mapReport.ts';
 import { reuseCommand } from './offline.ts';
 

@@ -6,7 +6,7 @@ import { describe, expect, it } from 'vitest';
 import { version } from '../../support/version.ts';
 import type { Parts } from '../runtime/parts.ts';
 import { emptyReports } from '../runtime/taskReports.ts';
-import { decodeSummary, encodeOwnSummary } from './about.ts';
+import { decodeSummary, encodeOwnSummary } from './nodeSummary.ts';
 import { readinessOf } from './readiness.ts';
 import { statusOf, withMemberNames } from './reports.ts';
 

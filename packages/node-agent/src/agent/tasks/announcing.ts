@@ -6,9 +6,9 @@
 import { must } from '@hedgerow/core';
 import { type Cidr, contains, parseAddress, prefixOf } from '@hedgerow/core/address';
 import type { Input } from '@hedgerow/core/cluster';
+import { dialAddresses } from '../../host/machine/announcement.ts';
 import { hostAddresses, maxAnnouncedAddresses } from '../../host/machine/host.ts';
 import { ownPoolAddresses } from '../../host/machine/poolAddresses.ts';
-import { dialAddresses } from '../../host/machine/told.ts';
 import { withCurrentAddresses } from '../../host/network/index.ts';
 import { announcedEndpoints } from '../../host/network/tunnel/endpoint.ts';
 import { listenAddresses } from '../runtime/network.ts';

@@ -4,7 +4,7 @@
  */
 import type { MemberId } from '@hedgerow/core/crypto';
 import type { RosterMember } from '../../contract/tokens.ts';
-import { withMemberId } from '../../host/machine/told.ts';
+import { withMemberId } from '../../host/machine/announcement.ts';
 import { loadContacts, memberInMultiaddr } from '../runtime/latestToken.ts';
 import type { Parts } from '../runtime/parts.ts';
 import type { Tasks } from '../runtime/tasks.ts';

@@ -31,8 +31,8 @@ import {
 import { prunePodmanLabels } from '../../host/dns/podmanLabels.ts';
 import type { SentCopy } from '../../host/dns/sentCopies.ts';
 import { detach, reportBug } from '../../support/bugs.ts';
-import { TokenBucket } from '../../support/pace.ts';
 import { nameOrId } from '../../support/text.ts';
+import { TokenBucket } from '../../support/tokenBucket.ts';
 import { TreeWatch } from '../../support/treeWatch.ts';
 import { findOwner, locateAddress } from '../operations/addressViews.ts';
 import { runLocation } from '../runtime/assemble.ts';

@@ -19,7 +19,7 @@ import {
 import { claimsToSend, maxSentClaims, receivedClaims } from '../../host/dns/sentClaims.ts';
 import { maxSentCopies, type SentCopy } from '../../host/dns/sentCopies.ts';
 import { detach } from '../../support/bugs.ts';
-import { TokenBucket } from '../../support/pace.ts';
+import { TokenBucket } from '../../support/tokenBucket.ts';
 import type { Transport } from '../../transport/index.ts';
 import { boundedList, decode } from '../operations/addressQueries.ts';
 import { serializeRuns } from './schedule.ts';

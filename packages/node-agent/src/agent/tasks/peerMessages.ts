@@ -6,9 +6,9 @@ import { handleRevocation } from '../operations/members.ts';
 import { answerScanRequest } from '../operations/migratingMembers.ts';
 import type { Parts } from '../runtime/parts.ts';
 import type { RequestHandlers, Task, Tasks } from '../runtime/tasks.ts';
-import { encodeOwnSummary } from '../status/about.ts';
 import { encodeOwnHealth } from '../status/nodeHealth.ts';
 import { encodeOwnRoutes } from '../status/nodeRoutes.ts';
+import { encodeOwnSummary } from '../status/nodeSummary.ts';
 import { encodeOwnAlarms } from '../status/nodes.ts';
 import { intervalTask } from './schedule.ts';
 

@@ -6,8 +6,8 @@ import { must } from '@hedgerow/core';
 import { contains, prefixOf } from '@hedgerow/core/address';
 import { afterEach, expect, it, vi } from 'vitest';
 import { allocate } from '../../allocator/allocate.ts';
-import { type AllocatorContext, nodeHost } from '../../allocator/ground.ts';
-import { release } from '../../allocator/held.ts';
+import { release } from '../../allocator/allocations.ts';
+import { type AllocatorContext, nodeHost } from '../../allocator/context.ts';
 import type { AgentOptions } from '../../contract/agent.ts';
 import { type Agent, createAgent, initCluster } from '../index.ts';
 

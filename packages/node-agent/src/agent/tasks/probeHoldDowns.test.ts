@@ -25,7 +25,7 @@ vi.mock('../../host/network/routes/networks.ts', async (original) => ({
   ],
   hostRouters: async () => [],
 }));
-vi.mock('../runtime/poolsHere.ts', () => ({
+vi.mock('../runtime/localPools.ts', () => ({
   withoutHostsHere: (_: Parts, pools: unknown) => pools,
 }));
 vi.mock('@hedgerow/core/internal/recovery', () => ({

@@ -47,8 +47,8 @@ import {
   readLocalNetwork,
   routeModeOf,
 } from '../../host/network/index.ts';
+import { withHostsExcluded } from '../runtime/localPools.ts';
 import type { Parts } from '../runtime/parts.ts';
-import { withHostsExcluded } from '../runtime/poolsHere.ts';
 import type { Task } from '../runtime/tasks.ts';
 import { addressesToProbe, batchesOf, batchSize } from './probeTargets.ts';
 import { intervalTask } from './schedule.ts';

@@ -22,8 +22,8 @@ import {
   recordCheckFailure,
   storeHeld,
 } from '../runtime/findings.ts';
+import { type PoolSources, withHostsExcluded } from '../runtime/localPools.ts';
 import type { Parts } from '../runtime/parts.ts';
-import { type PoolSources, withHostsExcluded } from '../runtime/poolsHere.ts';
 import type { Tasks } from '../runtime/tasks.ts';
 import { intervalTask, serializeRuns } from './schedule.ts';
 

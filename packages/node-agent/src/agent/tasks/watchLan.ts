@@ -28,8 +28,8 @@ import {
   recordCheckFailure,
   storeForeign,
 } from '../runtime/findings.ts';
+import { type PoolSources, withHostsExcluded } from '../runtime/localPools.ts';
 import type { Parts } from '../runtime/parts.ts';
-import { type PoolSources, withHostsExcluded } from '../runtime/poolsHere.ts';
 import type { Tasks } from '../runtime/tasks.ts';
 import { foreignWarnings } from '../status/warnings.ts';
 import { intervalTask, serializeRuns } from './schedule.ts';

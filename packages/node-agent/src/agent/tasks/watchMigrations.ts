@@ -8,7 +8,7 @@ import {
   isImporting,
   oldAllocatorRange,
   tickMs,
-} from '../operations/strays.ts';
+} from '../operations/migrationOrphans.ts';
 import { effectiveCooldownMs, runLocation } from '../runtime/assemble.ts';
 import type { Parts } from '../runtime/parts.ts';
 import type { Tasks } from '../runtime/tasks.ts';

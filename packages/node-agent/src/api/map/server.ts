@@ -10,10 +10,10 @@ import { operations } from '../operations.ts';
 import { addStream, Router, send as sendBody } from '../router.ts';
 import { type ApiServer, addOperations } from '../server.ts';
 import { checkAccess, headers } from './guard.ts';
-import { UsagePoller } from './inquiry.ts';
 import { LastKnown } from './lastKnown.ts';
 import { Recorder } from './recorder.ts';
 import { mapUrl } from './url.ts';
+import { UsagePoller } from './usagePoller.ts';
 
 /** The ids of the operations that the page calls. All are read-only. */
 const exposedOperations: ReadonlySet<string> = new Set([

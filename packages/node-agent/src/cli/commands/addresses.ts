@@ -12,19 +12,19 @@ import type {
   LeakReport,
   ReleaseReport,
 } from '../../contract/addresses.ts';
+import { missingMemberText, staleText } from '../../contract/clusterTexts.ts';
 import type {
   AddressPage,
   ClusterAddress,
   ClusterAddressDetail,
 } from '../../contract/clusterView.ts';
-import { missingMemberText, staleText } from '../../contract/clusterWords.ts';
 import type { DurableList } from '../../contract/durable.ts';
 import { sharedRow } from '../../contract/sharedRows.ts';
 import { matchesName, withPrefixLength } from '../../support/addresses.ts';
 import { nameOrId, plural, printable, shortId, timeText } from '../../support/text.ts';
-import { alreadyPrinted, printResult } from '../answer.ts';
-import { printAnswer } from '../ask.ts';
+import { printAnswer } from '../agentCalls.ts';
 import { dockerHint, isMac, isUnnamed, withDockerNames } from '../dockerNames.ts';
+import { alreadyPrinted, printResult } from '../output.ts';
 import { table, tableWithHeader } from '../text/terminal.ts';
 import type { CommandSpec } from './types.ts';
 

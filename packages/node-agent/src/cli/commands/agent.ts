@@ -6,7 +6,7 @@ import { apiSocketPath, type DiskOverride } from '../../api/index.ts';
 import { nextTurn } from '../../support/turns.ts';
 import { type Config, daemonOptions, nodeOptions, saveRecordedRoutes } from '../config/index.ts';
 import { checkOverride } from '../diskOverride.ts';
-import { agentOptions } from '../inFlags.ts';
+import { agentOptions } from '../flagNames.ts';
 import { forgottenRefusal, rejoinIfForgotten, waitUntilRejoinable } from '../joining.ts';
 import { watchTokenFile } from '../reconnect.ts';
 import { serve } from '../serve.ts';

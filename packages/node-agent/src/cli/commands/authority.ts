@@ -3,8 +3,7 @@ import { type Result, refuse } from '@hedgerow/core';
 import { warning, warningText } from '@hedgerow/core/internal/diagnostics';
 import { callAgent } from '../../api/index.ts';
 import type { AuthoritiesPlan, AuthoritiesReport } from '../../contract/members.ts';
-import { printResult, succeedIfUnchanged } from '../answer.ts';
-import { printAnswer } from '../ask.ts';
+import { printAnswer } from '../agentCalls.ts';
 import {
   addAuthorityOptions,
   getPassphrase,
@@ -14,6 +13,7 @@ import {
   publish,
 } from '../authority.ts';
 import { printMembershipNotice } from '../membershipAdvice.ts';
+import { printResult, succeedIfUnchanged } from '../output.ts';
 import { table } from '../text/terminal.ts';
 import type { CommandSpec } from './types.ts';
 

@@ -2,7 +2,7 @@
 import { refuse } from '@hedgerow/core';
 import { callAgent } from '../../api/index.ts';
 import type { CheckpointReport } from '../../contract/checkpoints.ts';
-import { printAnswer } from '../ask.ts';
+import { printAnswer } from '../agentCalls.ts';
 import type { CommandSpec } from './types.ts';
 
 /** `hedgerow checkpoint take` */

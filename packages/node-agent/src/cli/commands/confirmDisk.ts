@@ -2,8 +2,8 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { callAgent, type DiskOverride } from '../../api/index.ts';
-import { confirm, printResult } from '../answer.ts';
 import { neededOverride } from '../diskOverride.ts';
+import { confirm, printResult } from '../output.ts';
 import type { CommandSpec } from './types.ts';
 
 /** How long the command waits for the restarted node to answer, and how often it asks. Milliseconds. */

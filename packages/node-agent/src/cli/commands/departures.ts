@@ -6,8 +6,7 @@ import { refusal } from '@hedgerow/core/internal/diagnostics';
 import { type CallArguments, callAgent, type Encoded } from '../../api/index.ts';
 import type { ForgetReport, LeaveReport } from '../../contract/departures.ts';
 import { nameOrId, plural, printable, shortId } from '../../support/text.ts';
-import { confirm, printResult } from '../answer.ts';
-import { badTimeout, waitFor } from '../ask.ts';
+import { badTimeout, waitFor } from '../agentCalls.ts';
 import {
   addAuthorityOptions,
   encodeOrder,
@@ -15,7 +14,7 @@ import {
   signOrderIfKeyGiven,
 } from '../authority.ts';
 import { type Config, parseDuration } from '../config/index.ts';
-import { upDoneFile } from '../config/places.ts';
+import { upDoneFile } from '../config/paths.ts';
 import {
   checkAuthority,
   checkOperator,
@@ -31,6 +30,7 @@ import {
 import { waitBeforeRetry, waitForContactExpiry } from '../forgetWait.ts';
 import { checkRemoteLeave, waitUntilAbleToLeave } from '../leaveCheck.ts';
 import { followLeave, hasNoContainers } from '../leaveProgress.ts';
+import { confirm, printResult } from '../output.ts';
 import { readRoster } from '../roster.ts';
 import { leaveWarning } from '../sponsors.ts';
 import {

@@ -3,9 +3,9 @@ import { callAgent } from '../../api/index.ts';
 import type { DisputesReport, RulingPlan } from '../../contract/disputes.ts';
 import type { NamedMember } from '../../contract/members.ts';
 import { nameOrId, plural } from '../../support/text.ts';
-import { printResult } from '../answer.ts';
-import { printAnswer } from '../ask.ts';
+import { printAnswer } from '../agentCalls.ts';
 import { addAuthorityOptions, loadAuthority, publish } from '../authority.ts';
+import { printResult } from '../output.ts';
 import { tableWithHeader } from '../text/terminal.ts';
 import type { CommandSpec } from './types.ts';
 

@@ -5,7 +5,7 @@ import {
   defaultCheckIntervalMs,
   defaultEngineSocket,
   defaultSocket,
-} from '../../integrations/docker/places.ts';
+} from '../../integrations/docker/defaults.ts';
 import type { CommandSpec } from './types.ts';
 
 interface Flags {

@@ -3,11 +3,11 @@
 import { existsSync } from 'node:fs';
 import { refuse } from '@hedgerow/core';
 import { callAgent } from '../../api/index.ts';
-import { alreadyPrinted, printResult } from '../answer.ts';
+import { detectEnvironment, isInContainer } from '../environment.ts';
 import { helmLines } from '../helmAdvice.ts';
 import { collect } from '../options.ts';
 import { stepsToShow } from '../outageSteps.ts';
-import { detectEnvironment, isInContainer } from '../surroundings.ts';
+import { alreadyPrinted, printResult } from '../output.ts';
 import type { CommandSpec } from './types.ts';
 
 /**

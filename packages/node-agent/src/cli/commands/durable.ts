@@ -3,12 +3,12 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { refuse } from '@hedgerow/core';
 import { agentSocketPath, startWaitMs, wasJustStarted } from '@hedgerow/core/internal/noSpace';
-import { nodeHost } from '../../allocator/ground.ts';
+import { nodeHost } from '../../allocator/context.ts';
 import { callAgent } from '../../api/index.ts';
 import type { DurableAllocation } from '../../contract/durable.ts';
 import { blockAvailability } from '../../integrations/restart/retry.ts';
 import { isSocketListening } from '../../support/sockets.ts';
-import { printAnswer } from '../ask.ts';
+import { printAnswer } from '../agentCalls.ts';
 import { collect } from '../options.ts';
 import type { CommandSpec } from './types.ts';
 

@@ -6,7 +6,7 @@ import { type Columns, fields } from '../../support/durableFile/rows.ts';
 import { fileErrorText } from '../../support/fileErrorText.ts';
 import { readInputBytes } from '../../support/inputFile.ts';
 import { plural } from '../../support/text.ts';
-import { printAnswer } from '../ask.ts';
+import { printAnswer } from '../agentCalls.ts';
 import type { Io } from '../io.ts';
 import { collect } from '../options.ts';
 import type { CommandSpec } from './types.ts';

@@ -3,7 +3,7 @@ import { dirname, resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ok, type Result, refuse } from '@hedgerow/core';
 import type { Command } from 'commander';
-import { defaultEngineSocket } from '../../integrations/docker/places.ts';
+import { defaultEngineSocket } from '../../integrations/docker/defaults.ts';
 import type {
   CniNetwork,
   ImportSite,
@@ -12,10 +12,10 @@ import type {
   Source,
   WayBack,
 } from '../../integrations/import/index.ts';
-import { printResult } from '../answer.ts';
 import { addAuthorityOptions } from '../authority.ts';
+import { installFile } from '../installFile.ts';
 import { collect } from '../options.ts';
-import { installFile } from '../placeFile.ts';
+import { printResult } from '../output.ts';
 import { changePool } from './pools.ts';
 import type { CommandContext, CommandSpec } from './types.ts';
 

@@ -12,9 +12,9 @@ import type {
 } from '../../integrations/release623671a/index.ts';
 import { fileErrorText } from '../../support/fileErrorText.ts';
 import { plural } from '../../support/text.ts';
-import { printResult } from '../answer.ts';
 import { nodeOptions } from '../config/index.ts';
-import { withFlagNames } from '../inFlags.ts';
+import { withFlagNames } from '../flagNames.ts';
+import { installFile } from '../installFile.ts';
 import {
   joinWithRetries,
   parseWaitOption,
@@ -22,7 +22,7 @@ import {
   tokenOptions,
   waitOption,
 } from '../joining.ts';
-import { installFile } from '../placeFile.ts';
+import { printResult } from '../output.ts';
 import type { CommandContext, CommandSpec } from './types.ts';
 
 interface Flags {

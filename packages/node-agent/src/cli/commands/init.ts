@@ -11,12 +11,12 @@ import type { Founded } from '../../agent/index.ts';
 import type { AgentKey } from '../../identity/keys/index.ts';
 import { fileErrorText } from '../../support/fileErrorText.ts';
 import { readInputText } from '../../support/inputFile.ts';
-import { printResult } from '../answer.ts';
 import { addAuthorityOptions, getPassphrase, streamedKey } from '../authority.ts';
 import { initOptions, nodeOptions } from '../config/index.ts';
-import { withFlagNames } from '../inFlags.ts';
+import { detectEnvironment, startAdvice } from '../environment.ts';
+import { withFlagNames } from '../flagNames.ts';
+import { printResult } from '../output.ts';
 import { capacityWarnings, hostWarnings, strandedAddressNotes } from '../poolWarnings.ts';
-import { detectEnvironment, startAdvice } from '../surroundings.ts';
 import type { CallerContext, CommandContext, CommandSpec } from './types.ts';
 
 /** `hedgerow init` creates a cluster and describes it, with a join token as the last line. */

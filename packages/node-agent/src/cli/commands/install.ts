@@ -9,15 +9,15 @@ import type { Command } from 'commander';
 import { removeDurably } from '../../support/disk.ts';
 import { fileErrorText } from '../../support/fileErrorText.ts';
 import { readInputText } from '../../support/inputFile.ts';
-import { printResult } from '../answer.ts';
 import {
   installStandardPlugins,
   limitCniVersions,
   networksNeeding,
   pluginsOf,
 } from '../cniPlugins.ts';
-import { checkDirectory, installFile } from '../placeFile.ts';
-import { detectEnvironment, isInContainer } from '../surroundings.ts';
+import { detectEnvironment, isInContainer } from '../environment.ts';
+import { checkDirectory, installFile } from '../installFile.ts';
+import { printResult } from '../output.ts';
 import type { CommandContext, CommandSpec } from './types.ts';
 
 /** Each program's installed name, with its paths relative to this bundle: in a checkout, and in the packages. */

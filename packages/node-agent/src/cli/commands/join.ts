@@ -8,9 +8,9 @@ import { callAgent } from '../../api/index.ts';
 import type { Status } from '../../contract/status.ts';
 import type { DamagedState } from '../../store/index.ts';
 import { formatList } from '../../support/text.ts';
-import { printResult } from '../answer.ts';
 import { nodeOptions } from '../config/index.ts';
-import { withFlagNames } from '../inFlags.ts';
+import { detectEnvironment, startAdvice } from '../environment.ts';
+import { withFlagNames } from '../flagNames.ts';
 import {
   joinWithRetries,
   parseWaitOption,
@@ -18,8 +18,8 @@ import {
   tokenOptions,
   waitOption,
 } from '../joining.ts';
+import { printResult } from '../output.ts';
 import { reconnectWithToken } from '../reconnect.ts';
-import { detectEnvironment, startAdvice } from '../surroundings.ts';
 import { ignoreLiveOption } from './init.ts';
 import type { CallerContext, CommandContext, CommandSpec } from './types.ts';
 

@@ -1,8 +1,8 @@
 /** `hedgerow kubernetes`: commands for pods that may use the API. All nodes join with one token from a Secret; no agent reads the API. */
 import { type Result, refuse } from '@hedgerow/core';
 import { readSecret } from '../../integrations/kubernetes/index.ts';
-import { printResult } from '../answer.ts';
 import { initOptions, nodeOptions, parseDuration } from '../config/index.ts';
+import { printResult } from '../output.ts';
 import { ignoreLiveOption } from './init.ts';
 import { ensureCluster } from './kubernetes/founding.ts';
 import { renewedToken } from './kubernetes/renewal.ts';
@@ -11,7 +11,7 @@ import {
   type KubernetesSettings,
   readKubernetesSettings,
   secretOptions,
-} from './kubernetes/setting.ts';
+} from './kubernetes/settings.ts';
 import type { CommandContext, CommandSpec } from './types.ts';
 
 const group = 'kubernetes';

@@ -6,11 +6,11 @@ import { callAgent } from '../../api/index.ts';
 import type { KeyChangeReport, MemberReport, RevocationPlan } from '../../contract/members.ts';
 import type { PeerStatus } from '../../contract/status.ts';
 import { nameOrId, shortId } from '../../support/text.ts';
-import { confirm, printResult } from '../answer.ts';
-import { printAnswer } from '../ask.ts';
+import { printAnswer } from '../agentCalls.ts';
 import { addAuthorityOptions, loadCurrentAuthority, publish } from '../authority.ts';
 import { readTokenInput, tokenOptions } from '../joining.ts';
 import { printMembershipNotice } from '../membershipAdvice.ts';
+import { confirm, printResult } from '../output.ts';
 import { tableWithHeader } from '../text/terminal.ts';
 import type { CommandSpec } from './types.ts';
 

@@ -3,8 +3,8 @@ import { ok, type Result, refuse } from '@hedgerow/core';
 import { formatAddress, parseAddress } from '@hedgerow/core/address';
 import { callAgent } from '../../api/index.ts';
 import type { MigrationReport, MigrationStep } from '../../contract/migrations.ts';
-import { printResult } from '../answer.ts';
-import { printAnswer } from '../ask.ts';
+import { printAnswer } from '../agentCalls.ts';
+import { printResult } from '../output.ts';
 import { migrationsText, migrationText } from '../text/migrationText.ts';
 import type { CommandContext, CommandSpec } from './types.ts';
 

@@ -4,7 +4,7 @@ import { callAgent } from '../../api/index.ts';
 import type { DnsName, PeerStatus } from '../../contract/status.ts';
 import { dnsLimits } from '../../host/dns/names.ts';
 import { familyOf } from '../../support/addresses.ts';
-import { printAnswer } from '../ask.ts';
+import { printAnswer } from '../agentCalls.ts';
 import { tableWithHeader } from '../text/terminal.ts';
 import type { CommandSpec } from './types.ts';
 

@@ -9,15 +9,15 @@ import {
   splitSettings,
 } from '@hedgerow/core/internal/pool';
 import { callAgent } from '../../api/index.ts';
+import { missingMemberText, totalLabels } from '../../contract/clusterTexts.ts';
 import type { PoolTotals } from '../../contract/clusterView.ts';
-import { missingMemberText, totalLabels } from '../../contract/clusterWords.ts';
 import type { PoolPlan, PoolRemainder, PoolReport } from '../../contract/pools.ts';
 import type { NodeReport, PinStatus } from '../../contract/status.ts';
 import { familyOf } from '../../support/addresses.ts';
 import { nameOrId, plural } from '../../support/text.ts';
 import { pinLines } from '../../wording/pins.ts';
-import { printResult, succeedIfUnchanged } from '../answer.ts';
 import { addAuthorityOptions, loadAuthority, publish } from '../authority.ts';
+import { printResult, succeedIfUnchanged } from '../output.ts';
 import { table } from '../text/terminal.ts';
 import { containerText } from './addresses.ts';
 import type { CommandContext, CommandSpec } from './types.ts';

@@ -3,7 +3,7 @@ import { ok, type Result } from '@hedgerow/core';
 import { callAgent } from '../../api/index.ts';
 import type { LossReport } from '../../contract/addresses.ts';
 import { plural } from '../../support/text.ts';
-import { confirm, printResult } from '../answer.ts';
+import { confirm, printResult } from '../output.ts';
 import type { CommandContext, CommandSpec } from './types.ts';
 
 const confirmationWord = 'accept-loss';

@@ -8,8 +8,7 @@ import type { MemberReport } from '../../contract/members.ts';
 import type { TokenReport } from '../../contract/tokens.ts';
 import type { TokenWish } from '../../identity/token/index.ts';
 import { nameOrId, shortId } from '../../support/text.ts';
-import { printResult } from '../answer.ts';
-import { printAnswer, waitFor } from '../ask.ts';
+import { printAnswer, waitFor } from '../agentCalls.ts';
 import {
   addAuthorityOptions,
   createAdmission,
@@ -17,7 +16,8 @@ import {
   publish,
 } from '../authority.ts';
 import { type Config, parseDuration } from '../config/index.ts';
-import { withFlagNames } from '../inFlags.ts';
+import { withFlagNames } from '../flagNames.ts';
+import { printResult } from '../output.ts';
 import { checkSponsorAnswers } from '../sponsors.ts';
 import { table } from '../text/terminal.ts';
 import { findTokenTarget } from '../tokenTarget.ts';

@@ -13,6 +13,6 @@ export {
   nodeOptions,
   type OptionSpec,
 } from './options.ts';
-export { defaultConfigFile } from './places.ts';
+export { defaultConfigFile } from './paths.ts';
 export { toAgentOptions } from './schema.ts';
 export { type LogLevel, parseBoolean } from './values.ts';

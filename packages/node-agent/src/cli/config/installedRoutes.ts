@@ -8,7 +8,7 @@
 import { join } from 'node:path';
 import { ok, type Result } from '@hedgerow/core';
 import { textOrEmpty } from '../../support/files.ts';
-import { installFile } from '../placeFile.ts';
+import { installFile } from '../installFile.ts';
 
 /** The variable through which the agent's pod gets the mode. */
 export const installedRoutesVariable = 'HEDGEROW_INSTALLED_ROUTES';

@@ -13,7 +13,7 @@ import { readInputText } from '../../support/inputFile.ts';
 import { suggest } from '../../support/suggest.ts';
 import { installedRoutesVariable, recordedRoutes } from './installedRoutes.ts';
 import { allOptions, type Config, envVariableName, type OptionSpec } from './options.ts';
-import { defaultConfigFile, upConfigFile } from './places.ts';
+import { defaultConfigFile, upConfigFile } from './paths.ts';
 import { fileSchema, toConfig } from './schema.ts';
 import { canonicalValue } from './values.ts';
 

@@ -21,7 +21,7 @@ import {
   routingLimits,
 } from '../../contract/routing.ts';
 import { defaultListen } from '../../transport/agentAddress.ts';
-import { defaultStateDir } from './places.ts';
+import { defaultStateDir } from './paths.ts';
 import * as types from './values.ts';
 
 /** The agent's options that have the same name in `Config`, and have a default. `OptionalKey` lists those without one. */

@@ -1,7 +1,7 @@
 /** The table of all checks. They are pure functions of the facts about a host. */
 
 import type { RecoveryStatus } from '../../contract/status.ts';
-import { withFlagNames } from '../inFlags.ts';
+import { withFlagNames } from '../flagNames.ts';
 import {
   checkAgent,
   checkClocks,

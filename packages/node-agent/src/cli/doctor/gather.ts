@@ -13,7 +13,7 @@ import { publishedState, realKernel, routeModeOf, scriptFile } from '../../host/
 import { checkStateDirectory, openState } from '../../store/index.ts';
 import { version } from '../../support/version.ts';
 import type { Config } from '../config/index.ts';
-import { defaultStateDir, upConfigFile, upDoneFile } from '../config/places.ts';
+import { defaultStateDir, upConfigFile, upDoneFile } from '../config/paths.ts';
 import { explainMissingAgent } from '../missingAgent.ts';
 import { type Host, hasService } from '../system/host.ts';
 import { neededModules } from '../system/kernelModules.ts';

@@ -5,7 +5,7 @@ import { overlaps, prefixOf } from '@hedgerow/core/address';
 import type { PoolReport } from '../../contract/pools.ts';
 import { bridgeName, tunnelDevice } from '../../host/network/index.ts';
 import { parseJsonRows } from '../../host/network/kernel/runIp.ts';
-import { defaultEngineSocket, defaultSocket } from '../../integrations/docker/places.ts';
+import { defaultEngineSocket, defaultSocket } from '../../integrations/docker/defaults.ts';
 import { fitsPool } from '../../integrations/docker/poolId.ts';
 import { familyOf } from '../../support/addresses.ts';
 import { backendOptions, checkBackend, missingOption } from './dockerFirewall.ts';

@@ -1,5 +1,5 @@
 /** Recognizes a host that was a member and has no state directory, as after a restore from a backup. */
-import { defaultStateDir } from '../config/places.ts';
+import { defaultStateDir } from '../config/paths.ts';
 import type { Host } from './host.ts';
 import { ownPaths } from './ownFiles.ts';
 

@@ -34,10 +34,10 @@ import {
 } from '@hedgerow/core/claims';
 import type { LeakReport } from '../../contract/addresses.ts';
 import { eachInTurns, nextTurn } from '../../support/turns.ts';
-import { liveAddressPaths } from './addressesHere.ts';
 import type { ClaimList, NamedClaim } from './claimList.ts';
-import { type CheckContext, classifyNamespace } from './judge.ts';
-import { type NamespaceObservation, readObservations, writeObservations } from './sights.ts';
+import { type CheckContext, classifyNamespace } from './classifyNamespace.ts';
+import { liveAddressPaths } from './liveAddresses.ts';
+import { type NamespaceObservation, readObservations, writeObservations } from './observations.ts';
 import {
   findSuperseded,
   hasSuccessor,

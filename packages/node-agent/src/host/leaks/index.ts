@@ -1,15 +1,16 @@
+export { type ClaimList, createClaimList } from './claimList.ts';
+export { namespaceState } from './classifyNamespace.ts';
+export { createCollector } from './collector.ts';
 export {
   type AddressScan,
   addressesOfHost,
   describeNamespace,
   liveAddressPaths,
   scanAddresses,
-} from './addressesHere.ts';
-export { type ClaimList, createClaimList } from './claimList.ts';
-export { createCollector } from './collector.ts';
-export { namespaceState } from './judge.ts';
+} from './liveAddresses.ts';
 export { machineNamespaces } from './namespaces.ts';
 export { readNetFile } from './netFiles.ts';
+export { readObservation } from './observations.ts';
 export { probeSocket, releaseKilledProbes, releaseProbe } from './probeClaims.ts';
 export { readLinks } from './readMounted.ts';
 export {
@@ -18,5 +19,4 @@ export {
   recordSandboxes,
   type Sandbox,
 } from './sandboxes.ts';
-export { readObservation } from './sights.ts';
 export type { Namespaces } from './types.ts';

@@ -4,7 +4,7 @@ import { CountedFiles } from '../../support/testTurns.ts';
 import { stepsPerTurn } from '../../support/turns.ts';
 import { createClaimList } from './claimList.ts';
 import { createCollector, minCheckGapMs } from './collector.ts';
-import { readObservation } from './sights.ts';
+import { readObservation } from './observations.ts';
 import { TestMachine } from './testMachine.ts';
 
 const pathOf = (at: number): string => `/run/netns/c${at}`;

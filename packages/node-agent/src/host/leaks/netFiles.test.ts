@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { addressesOfHost, scanAddresses } from './addressesHere.ts';
+import { addressesOfHost, scanAddresses } from './liveAddresses.ts';
 import { namespaceOf } from './namespaces.ts';
 import { parseFibTrie, parseIfInet6 } from './netFiles.ts';
 

@@ -7,7 +7,7 @@
 import { mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import type { RunPlace } from '@hedgerow/core/claims';
-import { type CheckContext, classifyNamespace } from './judge.ts';
+import { type CheckContext, classifyNamespace } from './classifyNamespace.ts';
 import { machineNamespaces, mountedNamespaces } from './namespaces.ts';
 
 /** A container's network namespace. `path` is '' if it is not mounted, and only its processes keep it alive. */

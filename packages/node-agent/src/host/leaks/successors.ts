@@ -5,7 +5,7 @@
 import { onlyInterface } from '@hedgerow/core/claims';
 import { eachInTurns } from '../../support/turns.ts';
 import type { NamedClaim } from './claimList.ts';
-import type { NamespaceObservation } from './sights.ts';
+import type { NamespaceObservation } from './observations.ts';
 
 /** The claims that share an interface name and a namespace inode, each with its container id. */
 export type SameInodeClaims = ReadonlyMap<string, string>;

@@ -30,7 +30,7 @@ export {
   type LocalNetwork,
   readLocalNetwork,
   withCurrentAddresses,
-} from './routes/neighbourhood.ts';
+} from './routes/localNetwork.ts';
 export {
   areSameNetworks,
   defaultHops,
@@ -40,9 +40,9 @@ export {
   hostRoutes,
 } from './routes/networks.ts';
 export { createNextHops } from './routes/nextHop.ts';
+export { orphanedRouteWarnings } from './routes/orphanedRoutes.ts';
 export { matchesOwnership, overlapWarnings } from './routes/overlaps.ts';
 export { createPresenceSockets } from './routes/presence.ts';
-export { orphanedRouteWarnings } from './routes/strays.ts';
 export { isTakeover } from './routes/takeover.ts';
 export type { KernelInputs, KernelState } from './state.ts';
 export { tunnelDevice, tunnelRouteBuilder } from './tunnel/device.ts';

@@ -1,13 +1,13 @@
 export type { TokenWish } from '../../contract/tokens.ts';
 export { decodeInvitation, type Invitation, signBearerProof } from './invitation.ts';
 export { invite, maxTokenTtlMs, tokenText, tokenWarnings } from './issue.ts';
+export { readClusterEntry, readMemberEntry } from './memberEntry.ts';
+export { type DecodedToken, decodeToken, encodeToken, findToken } from './token.ts';
 export {
   newTokenAdvice,
   refuseRevoked,
   timeText,
   validateInvitation,
   wrongBearerText,
-} from './judge.ts';
-export { readClusterEntry, readMemberEntry } from './memberEntry.ts';
-export { type DecodedToken, decodeToken, encodeToken, findToken } from './token.ts';
+} from './validate.ts';
 export { isVoucherFor, voucherBytes, voucherFor } from './voucher.ts';

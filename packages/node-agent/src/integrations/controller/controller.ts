@@ -18,7 +18,7 @@ import {
 } from './departures.ts';
 import { createReporter, type Reporter } from './events.ts';
 import { openLease } from './lease.ts';
-import { createProblemLogger } from './sayOnce.ts';
+import { createProblemLogger } from './logOnce.ts';
 
 /** What a controller needs. The Kubernetes client must use the same signal. */
 export interface ControllerOptions extends DepartureOptions {

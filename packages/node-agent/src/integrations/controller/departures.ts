@@ -10,7 +10,7 @@ import type { Log } from '../../agent/index.ts';
 import { callAgent, type Encoded } from '../../api/index.ts';
 import type { PeerStatus, Status } from '../../contract/status.ts';
 import { decide, type NodeObservation } from './decide.ts';
-import { createProblemLogger } from './sayOnce.ts';
+import { createProblemLogger } from './logOnce.ts';
 
 /** Where the timers are kept. Codes: those of the client. */
 export interface TimerStore {

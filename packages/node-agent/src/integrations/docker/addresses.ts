@@ -15,14 +15,14 @@ import {
 } from '@hedgerow/core/address';
 import { withoutTaskId } from '@hedgerow/core/internal/podNames';
 import type { Allocation, Allocator, OpenPoolInfo, Wish } from '../../allocator/index.ts';
-import { recordAddTiming } from '../../rundir/addNotes.ts';
+import { recordAddTiming } from '../../rundir/addTimings.ts';
 import { blockAvailability } from '../restart/retry.ts';
-import type { Reservations } from './kept.ts';
 import { fitsPool, isLegacyNetwork, type PoolId, parsePoolId } from './poolId.ts';
 import { gatewayLabel } from './pools.ts';
 import type { UnnamedContainers } from './previous.ts';
 import { retryNote } from './refused.ts';
-import { objectField, type RequestBody, stringField } from './said.ts';
+import { objectField, type RequestBody, stringField } from './requestBody.ts';
+import type { Reservations } from './reservations.ts';
 
 /** The state that the handlers of Docker's calls share. */
 export interface DriverState {

@@ -8,7 +8,7 @@ import { connect } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { textOrEmpty } from '../../support/files.ts';
 import { runProgram } from '../../support/programs.ts';
-import { defaultEngineSocket } from './places.ts';
+import { defaultEngineSocket } from './defaults.ts';
 
 /** Concurrent connections share one call of `systemctl`. */
 let pendingStates: Promise<string> | undefined;

@@ -4,7 +4,7 @@ import { text as readText } from 'node:stream/consumers';
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { formatAddress, formatPrefix, type Prefix, parseAddress } from '@hedgerow/core/address';
 import { engineAgent } from './connection.ts';
-import { parseMaskedPrefix } from './said.ts';
+import { parseMaskedPrefix } from './requestBody.ts';
 
 /** The addresses in all Docker networks, whatever their IPAM driver, as canonical strings. */
 export interface DockerAddresses {

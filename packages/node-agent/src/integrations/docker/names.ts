@@ -11,7 +11,7 @@ import { dnsProbePath } from '@hedgerow/core/internal/podNames';
 import type { Log } from '../../contract/log.ts';
 import { dockerFileText, dockerNamesPath } from '../../host/dns/dockerFile.ts';
 import { ensureDirectory, replaceFile } from '../../host/dns/hostsFiles.ts';
-import { TokenBucket } from '../../support/pace.ts';
+import { TokenBucket } from '../../support/tokenBucket.ts';
 import { TreeWatch } from '../../support/treeWatch.ts';
 import { ContainerNames } from './containerNames.ts';
 import { type ChangedContainers, subscribe } from './events.ts';

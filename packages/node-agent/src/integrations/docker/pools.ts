@@ -10,9 +10,9 @@ import {
 } from '@hedgerow/core/internal/spans';
 import { outsideZoneText, zoneAdvice } from '@hedgerow/core/internal/zones';
 import type { Allocator, OpenPoolInfo } from '../../allocator/index.ts';
-import type { Reservations } from './kept.ts';
 import { formatPoolId, newNetworkId, parsePoolId } from './poolId.ts';
-import { objectField, parseMaskedPrefix, type RequestBody, stringField } from './said.ts';
+import { objectField, parseMaskedPrefix, type RequestBody, stringField } from './requestBody.ts';
+import type { Reservations } from './reservations.ts';
 
 /** Docker's name for a gateway, in requests and in answers. */
 export const gatewayLabel = 'com.docker.network.gateway';

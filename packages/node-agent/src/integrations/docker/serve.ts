@@ -2,7 +2,7 @@
 import { createServer, type IncomingMessage, type Server } from 'node:http';
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { clearSocket, listenPrivately } from '../../api/socket.ts';
-import type { RequestBody } from './said.ts';
+import type { RequestBody } from './requestBody.ts';
 
 /** Handles one call, and returns the response body. Undefined for an unknown path. */
 export type CallHandler = (path: string, requestBody: RequestBody) => Promise<object | undefined>;

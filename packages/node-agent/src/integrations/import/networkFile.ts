@@ -6,9 +6,9 @@ import { existsSync, statSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { checkNetworkName } from '@hedgerow/core/claims';
-import { withoutServerFields } from './appliable.ts';
 import { type Item, jsonText, parseJson, readDocuments } from './documents.ts';
 import { badFile, type Fields, isFields, normalizeKeys, stringOrEmpty } from './goJson.ts';
+import { withoutServerFields } from './serverFields.ts';
 
 /** A network whose IPAM plugin is to be replaced. */
 export interface NetworkFile {

@@ -10,7 +10,6 @@ import type { MigrationStep } from '../../contract/migrations.ts';
 import { hostPrefix } from '../../support/addresses.ts';
 import { mkdirDurably, removeDurably, renameDurably, writeDurably } from '../../support/disk.ts';
 import { fileErrorText } from '../../support/fileErrorText.ts';
-import { withoutServerFields } from './appliable.ts';
 import { rememberedRanges } from './dockerSource.ts';
 import { readText } from './documents.ts';
 import {
@@ -29,6 +28,7 @@ import { type OldNetwork, readLeases, readOldNetwork } from './oldNetwork.ts';
 import { removeImportRecord } from './otherNetworks.ts';
 import { isInPrefixes } from './plan.ts';
 import { waitForRunningAdds } from './runningAdds.ts';
+import { withoutServerFields } from './serverFields.ts';
 import { type CniNetwork, gatewaysOf } from './sources.ts';
 import type { Foreign, ImportSite, PoolRange } from './types.ts';
 

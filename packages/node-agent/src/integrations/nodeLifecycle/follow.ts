@@ -18,7 +18,7 @@ import { hasReadyManager, type Nodes, pause, watchNodes } from '../kubernetes/in
 import { createDrainLog, type DrainLog } from './drainLog.ts';
 import { createPodComparison, type PodComparison, podListIntervalMs } from './duplicatePods.ts';
 import type { HealthContext } from './health.ts';
-import { findLeavingOutsiders } from './leavingGuests.ts';
+import { findLeavingOutsiders } from './leavingOutsiders.ts';
 import { type ForgetCommand, lossProblems } from './problems.ts';
 import { dueSteps, type RemovalContext, removeDestroyed } from './removal.ts';
 import { createReporting } from './reporting.ts';

@@ -2,7 +2,7 @@
 import { existsSync } from 'node:fs';
 import type { Result } from '@hedgerow/core';
 import { isForRanges } from '../../agent/runtime/ownRanges.ts';
-import { formerStatePath } from '../../agent/setup/joinAnew.ts';
+import { formerStatePath } from '../../agent/setup/rejoin.ts';
 import type { Agent, AgentOptions } from '../../contract/agent.ts';
 import { checkUnused } from '../../store/index.ts';
 import type { PollService } from '../../transport/types.ts';

@@ -1,7 +1,7 @@
 /** Repeats a step of the opening, and tells the operator what it waits for. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type Result, refuse } from '@hedgerow/core';
-import { rewordForLibrary } from '../../wording/inCalls.ts';
+import { rewordForLibrary } from '../../wording/libraryAdvice.ts';
 import { termsFor } from '../terms.ts';
 import type { LocalReplica } from './self.ts';
 

@@ -27,7 +27,12 @@ import {
   syncSecrets,
   withAuthorityKeyFile,
 } from './secrets.ts';
-import { appliedPoolsAnnotation, type KubernetesSettings, routesKey, tokenKey } from './setting.ts';
+import {
+  appliedPoolsAnnotation,
+  type KubernetesSettings,
+  routesKey,
+  tokenKey,
+} from './settings.ts';
 
 /** The cluster that the Secret's token belongs to. */
 interface Settled {

@@ -16,7 +16,7 @@ import {
 import { ensureCluster } from './founding.ts';
 import { recoverJoining } from './lostCluster.ts';
 import { checkRestored } from './restored.ts';
-import type { Manager } from './setting.ts';
+import type { Manager } from './settings.ts';
 
 /** Creates a cluster on the Nodes `a`, `b` and `c`. Then the API has `state`, and a manager runs on the empty Node `n`. */
 async function afterLoss(state: ApiState, recorded: Partial<Roster> = {}) {

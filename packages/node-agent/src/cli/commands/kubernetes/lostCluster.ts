@@ -31,7 +31,7 @@ import { formatList } from '../../../support/text.ts';
 import { localMembership } from '../join.ts';
 import { replaceCluster } from './founding.ts';
 import { sponsorAddresses } from './restored.ts';
-import { type Manager, tokenKey } from './setting.ts';
+import { type Manager, tokenKey } from './settings.ts';
 import { findReachableSponsor } from './sponsorCheck.ts';
 
 /** The annotation on the join Secret with which an operator confirms that nothing is left of the cluster that it names. */

@@ -22,10 +22,10 @@ import {
   unrevertedPoolWarnings,
   updateSecret,
 } from '../../../integrations/kubernetes/index.ts';
-import { waitFor } from '../../ask.ts';
+import { waitFor } from '../../agentCalls.ts';
 import { publish } from '../../authority.ts';
 import { ignoresLiveAddresses } from '../../earlierCluster.ts';
-import { installFile } from '../../placeFile.ts';
+import { installFile } from '../../installFile.ts';
 import { hostWarnings } from '../../poolWarnings.ts';
 import { addedPrefixPools, growPool } from '../poolSpace.ts';
 import { checkUnused, ensureCluster } from './founding.ts';
@@ -40,7 +40,7 @@ import {
   syncSecrets,
   withAuthorityKeyFile,
 } from './secrets.ts';
-import { appliedPoolsAnnotation, type Manager, tokenKey } from './setting.ts';
+import { appliedPoolsAnnotation, type Manager, tokenKey } from './settings.ts';
 
 const roundIntervalMs = 5_000;
 /** The longer pause after the refusal `live-addresses`, because each such round lists all pods. */

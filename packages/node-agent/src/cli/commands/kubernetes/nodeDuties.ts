@@ -13,9 +13,9 @@ import {
 } from '../../../integrations/nodeLifecycle/index.ts';
 import { shortId } from '../../../support/text.ts';
 import { encodeOrder, publish } from '../../authority.ts';
-import { mountedKeyFile } from '../../config/places.ts';
+import { mountedKeyFile } from '../../config/paths.ts';
 import { orderFromSecret, signerFromSecret } from './secrets.ts';
-import type { Manager } from './setting.ts';
+import type { Manager } from './settings.ts';
 
 /** Runs the duties until `stopped` resolves and this node's own drain is done. Code: `no-pod`. */
 export async function runNodeDuties(

@@ -2,7 +2,7 @@
 import { ok, type Result } from '@hedgerow/core';
 import { callAgent } from '../../../api/index.ts';
 import type { MemberReport } from '../../../contract/members.ts';
-import { waitFor } from '../../ask.ts';
+import { waitFor } from '../../agentCalls.ts';
 import { createAdmission, publish } from '../../authority.ts';
 import type { CommandContext } from '../types.ts';
 

@@ -22,7 +22,7 @@ import {
   writeRoster,
 } from '../../../integrations/nodeLifecycle/index.ts';
 import { orderFromSecret } from './secrets.ts';
-import { type Manager, tokenKey } from './setting.ts';
+import { type Manager, tokenKey } from './settings.ts';
 
 /** No node can join with a token whose addresses begin with this. The addresses are not signed. */
 const withheldPrefix = 'withheld-after-restore:';

@@ -25,7 +25,7 @@ import {
   offlineAnnotation,
   routesKey,
   tokenKey,
-} from './setting.ts';
+} from './settings.ts';
 
 /** The data key in the Secret. It equals the file name that `hedgerow init` uses. */
 const fileName = 'authority.key';

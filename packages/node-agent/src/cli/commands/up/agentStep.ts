@@ -1,6 +1,6 @@
 /** The step of `up` after which the agent runs and the node can allocate. */
 import { ok, type Result, refuse } from '@hedgerow/core';
-import { defaultSocket } from '../../../integrations/docker/places.ts';
+import { defaultSocket } from '../../../integrations/docker/defaults.ts';
 import { version } from '../../../support/version.ts';
 import { type Host, hasService } from '../../system/host.ts';
 import type { Runtime } from '../../system/runtime.ts';

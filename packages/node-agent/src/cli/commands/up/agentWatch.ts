@@ -1,6 +1,6 @@
 /** Monitors a wait of `up` or `down` for the agent. It prints what takes long, and ends a wait that cannot succeed. */
 import { ok, type Result, refuse } from '@hedgerow/core';
-import type { OnWait } from '../../ask.ts';
+import type { OnWait } from '../../agentCalls.ts';
 import { type Host, systemctl } from '../../system/host.ts';
 
 /** An ordinary start or restart takes less than this. */

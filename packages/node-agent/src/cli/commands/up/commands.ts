@@ -1,7 +1,7 @@
 /** Connects the stages of `up` and `down` to the command line and the real host. */
 import type { Result } from '@hedgerow/core';
 import { authorityKeyPath } from '../../../agent/index.ts';
-import { printResult } from '../../answer.ts';
+import { printResult } from '../../output.ts';
 import type { Host } from '../../system/host.ts';
 import { recordRuntimes } from '../../system/runtimeRecord.ts';
 import { durableOption } from '../departures.ts';

@@ -1,7 +1,7 @@
 // `up` and `down` turn the names of containers on and off, on a fake host.
 import { must } from '@hedgerow/core';
 import { beforeEach, expect, it } from 'vitest';
-import { upConfigFile } from '../../config/places.ts';
+import { upConfigFile } from '../../config/paths.ts';
 import { isDnsEnabled } from './dns.ts';
 import { down, FakeHost, hostThatIsUp, linesOf, up, upPlan } from './testHost.ts';
 

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { defaultRunDir } from '@hedgerow/core/claims';
 import { formatList, plural } from '../../../support/text.ts';
-import { defaultStateDir } from '../../config/places.ts';
+import { defaultStateDir } from '../../config/paths.ts';
 import { isPluginNeeded } from '../../system/cni.ts';
 import { type Host, hasService, type Member, systemctl } from '../../system/host.ts';
 import { removeOwnFiles } from '../../system/ownFiles.ts';

@@ -1,7 +1,7 @@
 // `up` and the encrypted tunnel, on a fake host.
 import { must } from '@hedgerow/core';
 import { beforeEach, expect, it } from 'vitest';
-import { upConfigFile } from '../../config/places.ts';
+import { upConfigFile } from '../../config/paths.ts';
 import { checkEncryption } from './encryption.ts';
 import { gatherUpFacts } from './facts.ts';
 import { FakeHost, refusalOf, token, up, upPlan } from './testHost.ts';

@@ -2,7 +2,7 @@
 import { must, refuse } from '@hedgerow/core';
 import { expect, it } from 'vitest';
 import { scriptFile } from '../../../host/network/index.ts';
-import { upConfigFile, upDoneFile } from '../../config/places.ts';
+import { upConfigFile, upDoneFile } from '../../config/paths.ts';
 import { gatherSettings } from './settings.ts';
 import {
   FakeHost,

@@ -7,7 +7,7 @@ import {
   publishedState,
   realKernel,
 } from '../../../host/network/index.ts';
-import { waitFor } from '../../ask.ts';
+import { waitFor } from '../../agentCalls.ts';
 
 /**
  * The shortest wait, whatever `--timeout` says. It exceeds the interval at which the agent checks the kernel, because

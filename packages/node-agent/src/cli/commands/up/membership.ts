@@ -2,7 +2,7 @@
 
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { initOptions } from '../../config/index.ts';
-import { defaultStateDir } from '../../config/places.ts';
+import { defaultStateDir } from '../../config/paths.ts';
 import { type Host, systemctl } from '../../system/host.ts';
 import { hasLostState, lostStateText } from '../../system/lostState.ts';
 import { ownPaths } from '../../system/ownFiles.ts';

@@ -4,7 +4,7 @@ import { callAgent } from '../../../api/index.ts';
 import { publishedState, realKernel } from '../../../host/network/index.ts';
 import { showRows } from '../../../host/network/kernel/access.ts';
 import { defaultMtu, type LinkRow, mtuOf } from '../../../host/network/tunnel/device.ts';
-import { waitFor } from '../../ask.ts';
+import { waitFor } from '../../agentCalls.ts';
 import { minWaitMs } from './forwardingWait.ts';
 
 /** Returns the MTU of the agent's tunnel, or undefined if there is none or the runtimes' default fits. Code: `install`. */

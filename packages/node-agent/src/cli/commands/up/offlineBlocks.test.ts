@@ -1,7 +1,7 @@
 // Which hosts get offline blocks from `up`.
 import { must } from '@hedgerow/core';
 import { expect, it } from 'vitest';
-import { defaultConfigFile, upConfigFile } from '../../config/places.ts';
+import { defaultConfigFile, upConfigFile } from '../../config/paths.ts';
 import { FakeHost, hostThatIsUp, hostWithScript, token, up } from './testHost.ts';
 
 const auto = 'offline-blocks: auto';

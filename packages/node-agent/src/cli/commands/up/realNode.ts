@@ -20,7 +20,7 @@ import {
 import { mkdirDurably, removeDurably, renameDurably } from '../../../support/disk.ts';
 import { probeNetwork, tunnelNetwork } from '../../../support/holderNames.ts';
 import { isSocketListening } from '../../../support/sockets.ts';
-import { type OnWait, retryAcrossRestart } from '../../ask.ts';
+import { type OnWait, retryAcrossRestart } from '../../agentCalls.ts';
 import { type Config, parseDuration } from '../../config/index.ts';
 import { withDockerNames } from '../../dockerNames.ts';
 import { readRunDirPools } from '../../doctor/gatherHost.ts';
@@ -34,9 +34,9 @@ import { foundCluster } from '../init.ts';
 import { joinIfNeeded, localMembership } from '../join.ts';
 import type { CallerContext } from '../types.ts';
 import { waitForForwarding } from './forwardingWait.ts';
-import { removeSavedTokens } from './keptTokens.ts';
 import { checkMembersCanEncrypt } from './memberVersions.ts';
 import { networkMtu } from './networkMtu.ts';
+import { removeSavedTokens } from './savedTokens.ts';
 
 /**
  * Returns the `LocalNode` for this machine. `timeout`, such as `2m`, limits each wait for the agent, and `watch` creates

@@ -13,18 +13,17 @@ import {
 } from '../../../host/network/index.ts';
 import { isCausedByOutage, isUnanswered } from '../../../support/outage.ts';
 import { formatList, nameOrId, plural } from '../../../support/text.ts';
-import { alreadyPrinted, printResult } from '../../answer.ts';
-import { retryAcrossRestart, waitFor } from '../../ask.ts';
+import { retryAcrossRestart, waitFor } from '../../agentCalls.ts';
 import type { Diagnosis } from '../../doctor/diagnose.ts';
 import { diagnoseSetUp, doctorText, gatherFacts } from '../../doctor/index.ts';
 import { storedKeyPath } from '../../forgetAdvice.ts';
 import { runbookPath } from '../../manual.ts';
+import { alreadyPrinted, printResult } from '../../output.ts';
 import { isFounder, type Roster, readRoster } from '../../roster.ts';
 import { networkPools } from '../../system/networkPools.ts';
 import { binDirs, confDirs } from '../doctor.ts';
 import type { CallerContext, CommandContext } from '../types.ts';
 import type { UpFacts } from './facts.ts';
-import { reuseOrCreateToken } from './keptTokens.ts';
 import { liveMapLines } from './liveMap.ts';
 import { lostHostAdvice, withoutLostHosts } from './lostHosts.ts';
 import { shortClusterId } from './membership.ts';
@@ -37,6 +36,7 @@ import {
 } from './nextHost.ts';
 import { hostToDiagnose } from './realHost.ts';
 import type { UpRequest } from './request.ts';
+import { reuseOrCreateToken } from './savedTokens.ts';
 
 /** How long other members get to install their routes to a new one. */
 const routesSettleTimeoutMs = 15_000;

@@ -2,9 +2,9 @@
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { defaultRunDir } from '@hedgerow/core/claims';
 import { decodeToken } from '../../../identity/token/index.ts';
-import { badTimeout } from '../../ask.ts';
+import { badTimeout } from '../../agentCalls.ts';
 import { parseDuration } from '../../config/index.ts';
-import { defaultConfigFile, defaultStateDir } from '../../config/places.ts';
+import { defaultConfigFile, defaultStateDir } from '../../config/paths.ts';
 import type { Io } from '../../io.ts';
 import { parseWaitOption, readTokenInput, tokenInEnvironment } from '../../joining.ts';
 import { optionValues } from '../../options.ts';

@@ -1,7 +1,7 @@
 /** Prints a plan, asks for confirmation, and runs its steps in order up to the first failure. */
 import { ok, type Result, refuse } from '@hedgerow/core';
-import { confirm } from '../../answer.ts';
 import type { Io } from '../../io.ts';
+import { confirm } from '../../output.ts';
 import type { Host } from '../../system/host.ts';
 
 /** One step of `up` or `down`. Running it again, even after it was killed, has the same effect as running it once. */

@@ -9,7 +9,7 @@ import {
   scriptState,
 } from '../../../host/network/index.ts';
 import { commonOptions, daemonOptions, envVariableName, nodeOptions } from '../../config/index.ts';
-import { defaultConfigFile, defaultStateDir, upConfigFile } from '../../config/places.ts';
+import { defaultConfigFile, defaultStateDir, upConfigFile } from '../../config/paths.ts';
 import { camelCase } from '../../options.ts';
 import { type Host, systemctl } from '../../system/host.ts';
 import { isUserFile, writeOwnFiles } from '../../system/ownFiles.ts';

@@ -7,7 +7,7 @@ import type { PoolReport } from '../../../contract/pools.ts';
 import { scriptFile } from '../../../host/network/index.ts';
 import { version } from '../../../support/version.ts';
 import { parseConfigFile } from '../../config/load.ts';
-import { upConfigFile, upDoneFile } from '../../config/places.ts';
+import { upConfigFile, upDoneFile } from '../../config/paths.ts';
 import type { Io } from '../../io.ts';
 import type { Content, Host, LocalNode, Member } from '../../system/host.ts';
 import { writeOwnFiles } from '../../system/ownFiles.ts';

@@ -1,7 +1,7 @@
 // The plan of `up` and its steps, on a fake host.
 import { must, refuse } from '@hedgerow/core';
 import { beforeEach, describe, expect, it } from 'vitest';
-import { defaultConfigFile, upConfigFile } from '../../config/places.ts';
+import { defaultConfigFile, upConfigFile } from '../../config/paths.ts';
 import { parsePools } from '../init.ts';
 import { FakeHost, linesOf, refusalOf, token, up, upPlan } from './testHost.ts';
 

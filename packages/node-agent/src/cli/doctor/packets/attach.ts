@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { runPlace } from '@hedgerow/core/claims';
 import { allocate } from '../../../allocator/allocate.ts';
-import { nodeHost } from '../../../allocator/ground.ts';
+import { nodeHost } from '../../../allocator/context.ts';
 import { releaseProbe } from '../../../host/leaks/index.ts';
 import { nodeFiles, readBootId } from '../../../rundir/index.ts';
 import { probeNetwork } from '../../../support/holderNames.ts';

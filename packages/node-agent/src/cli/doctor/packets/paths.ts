@@ -6,7 +6,7 @@ import { must, ok, type Result } from '@hedgerow/core';
 import { covers, prefixOf } from '@hedgerow/core/address';
 import type { Pool } from '@hedgerow/core/pool';
 import { familyOf, withPrefixLength } from '../../../support/addresses.ts';
-import { waitFor } from '../../ask.ts';
+import { waitFor } from '../../agentCalls.ts';
 import type { Facts } from '../facts.ts';
 import { device as ownDevice } from './attach.ts';
 import { findEchoProbe, ignoreRejections, sizeLimit } from './echo.ts';

@@ -1,6 +1,6 @@
 /** Tests the tunnel with ARP or neighbour discovery, which a member answers even if its firewall drops everything else from the tunnel. */
 import { ok } from '@hedgerow/core';
-import { waitFor } from '../../ask.ts';
+import { waitFor } from '../../agentCalls.ts';
 import { firstRow, routeTo } from './links.ts';
 import { hostNamespace } from './namespace.ts';
 

@@ -20,7 +20,7 @@ import {
   isAllocatable,
   whyNotAllocatable,
 } from '../../machine/poolAddresses.ts';
-import type { LocalNetwork } from './neighbourhood.ts';
+import type { LocalNetwork } from './localNetwork.ts';
 import type { HostNetwork, HostRoute } from './networks.ts';
 
 /** The most networks, and the most routes, to report for one pool. */

@@ -1,0 +1,191 @@
+/**
+ * The owner's side of a survey: what this node could spare for a container that waits on another node, and where its
+ * other free addresses are. Answering changes nothing. The requester then asks for one of the offered blocks by name
+ * (`specificBlock.ts`).
+ */
+import { prefixOf, sizeOf } from '../../address/index.ts';
+import type { Cidr, Prefix } from '../../address/types.ts';
+import { usableBlocks } from '../../book/automatic.ts';
+import { bookPool, usableCount } from '../../book/index.ts';
+import type { MemberId } from '../../crypto/types.ts';
+import { type Estate, ofUse, pickOutside, without } from '../../estate/index.ts';
+import type { Pool } from '../../pool/types.ts';
+import { cooldownsWakeMs, isClosable, isHeld, overlapSize, usableEstate } from '../blocks/index.ts';
+import { type BlockStock, type Message, maxOffers, type SurveyAnswer } from '../contract/index.ts';
+import { hasOwnQuorum } from '../register/index.ts';
+import {
+  blockKey,
+  estateOf,
+  isOfflineBlock,
+  isOutsideZone,
+  isSticky,
+  type NodeState,
+  send,
+  type Turn,
+} from '../state/index.ts';
+import { partnerState } from './partners.ts';
+
+type Survey = Extract<Message, { type: 'survey' }>;
+type Block = NonNullable<ReturnType<NodeState['blocks']['get']>>;
+type Availability = 'idle' | 'moving' | 'cooling' | 'stranded' | 'held';
+
+/**
+ * Tells a requester which blocks this node can spare. `usages` is the current state of the pool's blocks in the run
+ * directory.
+ */
+export function onSurvey(
+  turn: Turn,
+  from: MemberId,
+  { pool: name, id, excluded }: Survey,
+  usages?: readonly BlockStock[],
+): void {
+  const pool = turn.state.pools.get(name);
+  if (pool === undefined || !turn.state.booted) return;
+  partnerState(turn, from).surveyedAtMs = turn.env.nowMs;
+  const answer = buildSurveyAnswer(turn, pool, excluded.map(prefixOf), usages);
+  send(turn, from, { type: 'stock', pool: name, id, ...answer });
+}
+
+/**
+ * Counts this node's free addresses outside `excluded`. Without the run directory's current state (`usages`), it uses the
+ * last usage report, which may be a second old.
+ */
+export function buildSurveyAnswer(
+  turn: Turn,
+  pool: Pool,
+  excluded: readonly Prefix[],
+  usages: readonly BlockStock[] = [],
+): SurveyAnswer {
+  const { state, env } = turn;
+  const estate = estateOf(state);
+  const mayGrant = !state.quarantined && !state.isLeaving && hasOwnQuorum(state);
+  const { idle, ...counts } = countFreeInBlocks(turn, pool, excluded, usages, mayGrant);
+  const usable = usableEstate(turn, 'count');
+  const grantableEstate = usableEstate(turn, 'grant');
+  const area = usableBlocks(bookPool(pool), excluded);
+  const count = ({ holdings }: Estate, use: 'resting' | 'reserve' | 'committed'): bigint =>
+    ofUse(holdings, pool.name, use).reduce(
+      (sum, { prefix }) => sum + overlapSize(prefixOf(prefix), area),
+      0n,
+    );
+  const offered = mayGrant ? count(grantableEstate, 'reserve') : 0n;
+  const cooling = mayGrant ? count(usableEstate(turn, 'grantSoon'), 'reserve') - offered : 0n;
+  const unavailable = count(estate, 'resting') + count(usable, 'reserve') - offered - cooling;
+  // These holdings cannot be offered yet: the guardians have decided their acceptance, but this node has not stored
+  // their records.
+  const unstoredHoldings = estate.holdings.filter(
+    ({ record }) => env.replica.view.status(record) === undefined,
+  );
+  const incomingReserve = count({ ...estate, holdings: unstoredHoldings }, 'reserve');
+  // These holdings have no block in the run directory. A committed block opens only once this node has stored the
+  // commit.
+  const unopenedHoldings = usable.holdings.filter(
+    (each) => !state.blocks.has(blockKey(each.pool, each.prefix)),
+  );
+  const unopenedCount = mayGrant
+    ? count({ ...estate, holdings: unopenedHoldings }, 'committed')
+    : 0n;
+  const owned = estate.holdings
+    .filter((holding) => holding.pool === pool.name)
+    .reduce((sum, { prefix }) => sum + sizeOf(prefixOf(prefix)), 0n);
+  return {
+    ...counts,
+    ...(cooling > 0n && withCoolingReserve(turn, pool, counts, cooling)),
+    moving: toSafeNumber(incomingReserve + unopenedCount + BigInt(counts.moving)),
+    reserve: mayGrant ? pickReserveBlocks(grantableEstate, pool, excluded, maxOffers) : [],
+    idle: idle.slice(0, maxOffers),
+    held: toSafeNumber(unavailable + BigInt(counts.held)),
+    owned: toSafeNumber(owned),
+  };
+}
+
+/** Adds the reserve addresses whose cooldown has come from a draining node to those of the open blocks. */
+function withCoolingReserve(
+  { state, env }: Turn,
+  { name }: Pool,
+  inBlocks: Pick<SurveyAnswer, 'cooling' | 'cooldownMs'>,
+  inReserve: bigint,
+): Pick<SurveyAnswer, 'cooling' | 'cooldownMs'> {
+  const leftMs = Math.max(1, Math.ceil(cooldownsWakeMs(state, name) - env.nowMs));
+  return {
+    cooling: toSafeNumber(inReserve + BigInt(inBlocks.cooling)),
+    cooldownMs: inBlocks.cooling > 0 ? Math.min(inBlocks.cooldownMs, leftMs) : leftMs,
+  };
+}
+
+/** Converts a count to a number for messages, capped at 2^53 - 1. */
+export function toSafeNumber(count: bigint): number {
+  return Math.min(Number(count), Number.MAX_SAFE_INTEGER);
+}
+
+/** Up to `limit` blocks of the reserve that have an address outside `excluded`, from the smallest prefixes first. */
+export function pickReserveBlocks(
+  estate: Estate,
+  pool: Pool,
+  excluded: readonly Prefix[],
+  limit: number,
+): readonly Cidr[] {
+  const poolLayout = bookPool(pool);
+  const blocks: Cidr[] = [];
+  let remaining = { ...estate, holdings: ofUse(estate.holdings, pool.name, 'reserve') };
+  while (blocks.length < limit) {
+    const block = pickOutside(
+      remaining,
+      pool,
+      excluded,
+      (candidate) => usableCount(poolLayout, candidate, excluded) > 0,
+    );
+    if (block === undefined) break;
+    blocks.push(block);
+    remaining = { ...remaining, holdings: without(remaining.holdings, pool.name, prefixOf(block)) };
+  }
+  return blocks;
+}
+
+function countFreeInBlocks(
+  turn: Turn,
+  pool: Pool,
+  excluded: readonly Prefix[],
+  usages: readonly BlockStock[],
+  mayGrant: boolean,
+): Omit<SurveyAnswer, 'reserve' | 'owned'> {
+  const poolLayout = bookPool(pool);
+  const byPrefix = new Map(usages.map((each) => [each.prefix, each]));
+  const counts = { moving: 0, cooling: 0, stranded: 0, held: 0 };
+  const idle: Block[] = [];
+  const cooldowns: number[] = [];
+  for (const block of turn.state.blocks.values()) {
+    if (block.pool !== pool.name || block.phase === 'lost' || block.phase === 'borrowed') continue;
+    const { prefix } = block;
+    // A withdrawn block is empty, even if its last usage count says otherwise.
+    const used = block.phase === 'withdrawn' ? 0 : block.used;
+    const withFree = (count: Omit<BlockStock, 'free'>): BlockStock => ({
+      ...count,
+      free:
+        Math.min(block.usable, usableCount(poolLayout, prefixOf(prefix), excluded)) - count.used,
+    });
+    const reported = byPrefix.get(prefix) ?? withFree({ prefix, used, cooldownMs: 0 });
+    // Compute the free addresses here if this node is outside the pool's zones. Its run directory then counts none as
+    // free, although the pool is not full.
+    const usage = isOutsideZone(turn.state, pool.name) ? withFree(reported) : reported;
+    if (usage.free <= 0) continue;
+    const availability = mayGrant ? classifyBlock(turn, block, usage) : 'held';
+    if (availability === 'idle') idle.push(block);
+    else counts[availability] += usage.free;
+    if (availability === 'cooling') cooldowns.push(Math.ceil(usage.cooldownMs));
+  }
+  idle.sort((a, b) => (a.emptySinceMs ?? turn.env.nowMs) - (b.emptySinceMs ?? turn.env.nowMs));
+  const cooldownMs = cooldowns.length === 0 ? 0 : Math.min(...cooldowns);
+  return { ...counts, cooldownMs, idle: idle.map(({ prefix }) => prefix) };
+}
+
+/** Classifies a block's free addresses for the answer to a survey, for example as stranded or in cooldown. */
+function classifyBlock(turn: Turn, block: Block, { used, cooldownMs }: BlockStock): Availability {
+  const { pool, prefix, phase } = block;
+  if (phase === 'closed' || phase === 'lent' || isOfflineBlock(turn.state, pool, prefix))
+    return 'held';
+  if (used > 0 || isHeld(turn.state, pool, prefix)) return 'stranded';
+  if (isSticky(turn.state, pool, prefix)) return 'held';
+  if (cooldownMs > 0) return 'cooling';
+  return isClosable(turn, pool, prefix) ? 'idle' : 'moving';
+}

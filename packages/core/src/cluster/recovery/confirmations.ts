@@ -1,0 +1,114 @@
+/**
+ * Publishes what `forget --now` confirms: that a member's disk will never boot again. That ends its pins and, if it was
+ * forgotten earlier, the hold-down of its space.
+ *
+ * Guarantee: the confirmation is published only after the command has succeeded. It would otherwise end the pins of a
+ * member that lives on, when that member is forgotten later.
+ */
+import type { MemberId } from '../../crypto/types.ts';
+import { recordId } from '../../entries/idsAndSignatures.ts';
+import type { Order } from '../../entries/order.ts';
+import type { RecordKind } from '../../entries/types.ts';
+import { maxPins, type Pin, signConfirmation, type Waiver } from '../../membership/pins.ts';
+import { decodeProof } from '../../register/index.ts';
+import type { Env } from '../contract/index.ts';
+import { estateOf, type NodeState, sliceOf, type Turn } from '../state/index.ts';
+import { queueIntent } from '../writes/index.ts';
+
+/** Remembers whether the operator's latest command for this member had `--now`. */
+export function noteConfirmation(
+  { state, env }: Turn,
+  member: MemberId,
+  skipsHoldDown: boolean,
+  order?: Order,
+): void {
+  const { pendingConfirmations } = sliceOf(state, 'recovery');
+  const hadDeparted = env.replica.registers.isGone(member);
+  if (skipsHoldDown)
+    pendingConfirmations.set(member, { order, wasGone: hadDeparted, isForgotten: false });
+  else if (!pendingConfirmations.get(member)?.isForgotten) pendingConfirmations.delete(member);
+}
+
+/** Keeps the confirmation of a command that has succeeded, and drops that of a refused one. */
+export function settleConfirmation({ state }: Turn, member: MemberId, isDone: boolean): void {
+  const { pendingConfirmations } = sliceOf(state, 'recovery');
+  const confirmation = pendingConfirmations.get(member);
+  if (confirmation === undefined || confirmation.isForgotten) return;
+  if (isDone) confirmation.isForgotten = true;
+  else pendingConfirmations.delete(member);
+}
+
+/** Publishes each confirmation once the replicated set shows that its member has departed. Called in every step. */
+export function publishConfirmations(turn: Turn): void {
+  const { state, env } = turn;
+  const { pendingConfirmations } = sliceOf(state, 'recovery');
+  for (const [member, { order, wasGone: hadDeparted, isForgotten }] of pendingConfirmations) {
+    if (!isForgotten || !env.replica.registers.isGone(member)) continue;
+    pendingConfirmations.delete(member);
+    const pins = env.replica.pins?.inForce().find((each) => each.member === member)?.blocks ?? [];
+    const waivers = hadDeparted ? [...pinWaivers(turn, pins), ...reclaimedFrom(turn, member)] : [];
+    const count = Math.max(Math.sign(pins.length), Math.ceil(waivers.length / maxPins));
+    const entries = Array.from({ length: count }, (_, index) => {
+      const batch = waivers.slice(index * maxPins, (index + 1) * maxPins);
+      return signConfirmation(env.signer, state.network, { member, order, waivers: batch });
+    });
+    if (count > 0) queueIntent(turn, { kind: 'publish', entries });
+  }
+}
+
+/** No other member has used a block since it was pinned, so it may leave its hold-down whichever way it has taken. */
+function pinWaivers({ env }: Turn, pins: readonly Pin[]): readonly Waiver[] {
+  return pins.flatMap(({ pool, prefix }) => {
+    const record = env.replica.view.lookup(pool, prefix)?.record;
+    return record === undefined ? [] : [{ prefix, record }];
+  });
+}
+
+/** Space that a member got by one of these records may have been in hold-down there, for another member. */
+const holdDownRecordKinds: ReadonlySet<RecordKind | undefined> = new Set([
+  'reclaim',
+  'take-back',
+  undefined,
+] as const);
+
+/** The prefixes that heirs took directly from this member, as far as the set still has their records. */
+function reclaimedFrom({ env }: Turn, member: MemberId): readonly Waiver[] {
+  const { view } = env.replica;
+  const owners = new Set(view.pools.flatMap((pool) => [...view.shares(pool).keys()]));
+  return [...owners]
+    .flatMap((owner) => reclaimsBy(env, owner))
+    .filter(({ from }) => from === member)
+    .map(({ prefix, record }) => ({ prefix, record }));
+}
+
+/** The prefixes that an heir took from departed members, and whose hold-down a confirmation for that member ends. */
+function reclaimsBy(
+  { replica }: Pick<Env, 'replica'>,
+  heir: MemberId,
+): readonly (Waiver & { readonly from: MemberId })[] {
+  return (replica.recordsBy?.(heir) ?? []).flatMap((id) => {
+    const entry = replica.get(id);
+    if (entry?.type !== 'ownership' || entry.body.kind !== 'reclaim') return [];
+    const { body, certificate } = entry;
+    const proof = certificate && decodeProof(certificate);
+    if (!proof?.ok) return [];
+    if (holdDownRecordKinds.has(replica.view.kindOf(body.predecessors[0] ?? ''))) return [];
+    return [{ prefix: body.prefix, record: recordId(body), from: proof.value.owner }];
+  });
+}
+
+/** The forgotten members for which `forget --now` would end a hold-down of the pool on this node. */
+export function holdDownFormerOwners(
+  state: NodeState,
+  env: Pick<Env, 'replica'>,
+  pool: string,
+): readonly MemberId[] {
+  const inHoldDown = estateOf(state).holdings.filter(
+    (each) => each.pool === pool && each.use === 'resting',
+  );
+  if (inHoldDown.length === 0) return [];
+  const reclaims = reclaimsBy(env, state.member).filter(({ record }) =>
+    inHoldDown.some((each) => each.record.startsWith(record)),
+  );
+  return [...new Set(reclaims.map(({ from }) => from))].sort();
+}

@@ -1,0 +1,185 @@
+/** Replaces an ended member with a new one, once no container uses its addresses. */
+
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { ok, type Result, refuse } from '@hedgerow/core';
+import {
+  type Attachment,
+  defaultRunDir,
+  listAttachments,
+  ownerText,
+  podOf,
+  runPlace,
+} from '@hedgerow/core/claims';
+import { durableNetwork } from '@hedgerow/core/internal/durableClaims';
+import { machineNamespaces, namespaceState } from '../../host/leaks/index.ts';
+import { decodeToken } from '../../identity/token/index.ts';
+import { nodeFiles, readBootId } from '../../rundir/index.ts';
+import {
+  archiveDamagedState,
+  checkUnused,
+  damagedState,
+  moveState,
+  openState,
+} from '../../store/index.ts';
+import { removeDurably } from '../../support/disk.ts';
+import { formatList } from '../../support/text.ts';
+import { type MemberEnd, readMemberEnd } from '../runtime/memberEnd.ts';
+import { type Born, readExistingMember } from './createMember.ts';
+import { type JoinOptions, joinCluster } from './joinCluster.ts';
+
+/** How a member ended. A `damaged` member has an unusable database, although the cluster may still count it. */
+type EndReason = MemberEnd | 'damaged';
+
+/** What `findStoredMember` needs. */
+interface MemberLookupOptions extends RunDirOptions {
+  /** The absolute path of the state directory. */
+  readonly stateDir: string;
+  /** A member is replaced only if it ended in one of these ways. */
+  readonly replaceableEnds: readonly EndReason[];
+}
+
+/** The member of a state directory. `end` is set if its membership has ended. */
+interface StoredMember extends Born {
+  readonly end?: MemberEnd;
+}
+
+/** A refusal names at most this many containers. */
+const maxNamedContainers = 8;
+
+/**
+ * Returns the member that the state directory belongs to. Returns undefined if there is none, or if `joinAsNewMember` may
+ * replace that member. Codes: those of `openState`, and `in-use` if containers still have addresses of a member that
+ * could otherwise be replaced.
+ */
+export function findStoredMember(options: MemberLookupOptions): Result<StoredMember | undefined> {
+  const { stateDir, replaceableEnds } = options;
+  const finished = finishReplacing(stateDir);
+  if (!finished.ok) return finished;
+  if (checkUnused(stateDir).ok) return ok(undefined);
+  const state = openState(stateDir);
+  if (!state.ok) {
+    const isDamaged = replaceableEnds.includes('damaged') && damagedState(stateDir) !== undefined;
+    return isDamaged ? checkNotInUse(options, 'damaged') : state;
+  }
+  const { key, store } = state.value;
+  const { member } = key;
+  const { network } = store.identity;
+  const end = readMemberEnd(state.value);
+  store.close();
+  if (!end.ok) return end;
+  if (end.value === undefined) return ok({ member, network });
+  if (!replaceableEnds.includes(end.value)) return ok({ member, network, end: end.value });
+  return checkNotInUse(options, end.value);
+}
+
+function checkNotInUse(options: MemberLookupOptions, end: EndReason): Result<undefined> {
+  const liveContainers = liveContainerNames(options);
+  return liveContainers.length > 0
+    ? refuse('in-use', inUseText(end, liveContainers))
+    : ok(undefined);
+}
+
+/**
+ * Joins as a new member. If the state directory has an ended member, the new one joins in a subfolder first, so a
+ * refusal changes nothing. The old state then moves to `former`, replacing what was there; a damaged state gets a
+ * folder of its own. Codes: those of `joinCluster`.
+ */
+export async function joinAsNewMember(options: JoinOptions): Promise<Result<Born>> {
+  const { stateDir, token } = options;
+  if (checkUnused(stateDir).ok) return joinCluster(options);
+  const stagingDir = stagingPath(stateDir);
+  const stagedMember = existsSync(stagingDir) ? readExistingMember(stagingDir) : ok(undefined);
+  if (!stagedMember.ok) return stagedMember;
+  const decoded = decodeToken(token);
+  if (!decoded.ok) return decoded;
+  // An earlier attempt may have been admitted, and killed before it moved its state into place.
+  const isReady = stagedMember.value?.network === decoded.value.invitation.network;
+  if (stagedMember.value !== undefined && !isReady) removeDurably(stagingDir, { recursive: true });
+  const newMember = isReady
+    ? ok(stagedMember.value)
+    : await joinCluster({ ...options, stateDir: stagingDir });
+  if (!newMember.ok) return newMember;
+  const archived = archiveMember(stateDir);
+  const moved = archived.ok ? finishReplacing(stateDir) : archived;
+  return moved.ok ? newMember : moved;
+}
+
+/** The folder that keeps the state of a replaced member. */
+export function formerStatePath(stateDir: string): string {
+  return join(stateDir, 'former');
+}
+
+/** Moves an ended or damaged member out of the state directory. Codes: those of `moveState`. */
+export function archiveMember(stateDir: string): Result<void> {
+  const damaged = damagedState(stateDir);
+  if (damaged !== undefined) return archiveDamagedState(stateDir, damaged);
+  const former = formerStatePath(stateDir);
+  removeDurably(former, { recursive: true });
+  return moveState(stateDir, former);
+}
+
+function stagingPath(stateDir: string): string {
+  return join(stateDir, 'next');
+}
+
+/** Completes a replacement that was interrupted after the old state was archived, by moving the new one into place. */
+export function finishReplacing(stateDir: string): Result<void> {
+  const stagingDir = stagingPath(stateDir);
+  if (!existsSync(stagingDir) || !checkUnused(stateDir).ok) return ok(undefined);
+  const newMember = readExistingMember(stagingDir);
+  const moved =
+    newMember.ok && newMember.value !== undefined ? moveState(stagingDir, stateDir) : newMember;
+  if (!moved.ok) return moved;
+  removeDurably(stagingDir, { recursive: true });
+  return ok(undefined);
+}
+
+function inUseText(end: EndReason, liveContainers: readonly string[]): string {
+  const what = end === 'left' ? 'has left its cluster' : 'was forgotten by its cluster';
+  const why =
+    end === 'damaged'
+      ? "This host's database is damaged, and its containers still use addresses that a new member would not own"
+      : `This host ${what}, and its containers still use addresses that other hosts now own`;
+  return `${why}: ${formatList(liveContainers, maxNamedContainers)}. Stop them, then repeat this command. Nothing was changed.`;
+}
+
+/** Where the run directory is. */
+interface RunDirOptions {
+  /** Absolute path. Default `/run/hedgerow`. */
+  readonly runDir?: string;
+  /** Boot id of the machine; for tests. */
+  readonly bootId?: string;
+}
+
+/**
+ * The containers of this boot that have addresses and may still run, by pod name if known. Needs no agent. A container
+ * whose network namespace is gone has ended, even without a DEL.
+ */
+export function liveContainerNames(options: RunDirOptions): readonly string[] {
+  return liveHolders(options).map(({ name }) => name);
+}
+
+/** Like `liveContainerNames`, with the attachments. An unreadable run directory gives one holder without an attachment. */
+export function liveHolders({
+  runDir = defaultRunDir,
+  bootId = readBootId(),
+}: RunDirOptions): readonly { readonly name: string; readonly attachment?: Attachment }[] {
+  const place = runPlace(runDir, bootId);
+  if (place === undefined) return [];
+  const found = listAttachments(nodeFiles, place);
+  // No agent has run on this boot.
+  if (found === 'ENOENT' || found === 'ENOTDIR') return [];
+  if (typeof found === 'string')
+    return [{ name: `unknown containers (cannot read ${place.boot}: ${found})` }];
+  return found.flatMap(({ attachment, claims }) => {
+    // Durable allocations do not count as running containers. They stay with their member until it is forgotten.
+    if (attachment.network === durableNetwork) return [];
+    const mayBeRunning = claims.some(
+      ({ record }) =>
+        record !== undefined && namespaceState(machineNamespaces, record.netns) !== 'gone',
+    );
+    if (!mayBeRunning) return [];
+    return { name: podOf(nodeFiles, place, attachment) ?? ownerText(attachment), attachment };
+  });
+}
