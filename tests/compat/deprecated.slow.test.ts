@@ -47,7 +47,7 @@ it.each([
   ['embed', /^pod-1 has 10\.9\.\d+\.\d+\/16, gateway 10\.9\.0\.1$/m],
   ['simulate', /^[1-9]\d* steps; no promise was broken$/m],
 ])('the example %s runs unchanged', async (name, printed) => {
-  const file = join(import.meta.dirname, 'examples623671a', `${name}.ts`);
+  const file = join(import.meta.dirname, 'examplesV010', `${name}.ts`);
   const args = ['--conditions=hedgerow-source', file];
   const { stdout } = await mustRun(process.execPath, args, { env: { TMPDIR: scratch } });
   expect(stdout).toMatch(printed);

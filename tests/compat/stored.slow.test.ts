@@ -1,5 +1,5 @@
 // What each release stored opens whole in this build. If a test here fails, add a migration: a recording never changes.
-// The state of 623671a is imported instead: see import623671a.slow.test.ts.
+// The state of 623671a is imported instead: see importV010.slow.test.ts.
 
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -12,7 +12,7 @@ import { doctor } from './doctor.ts';
 import { durableCommands } from './durable.ts';
 import { durableFileCommands } from './durableFiles.ts';
 import { importCommands } from './import.ts';
-import { importV010 } from './import623671a.ts';
+import { importV010 } from './importV010.ts';
 import { init } from './init.ts';
 import { installCommands } from './install.ts';
 import { join, rejoin } from './join.ts';

@@ -5,7 +5,7 @@ import { type AgentProcess, startAgent } from '../support/agentProcess.ts';
 import { createCleanup } from '../support/cleanup.ts';
 import { createHome, createNode, hedgerow, type TestNode } from '../support/testNode.ts';
 import { until } from '../support/until.ts';
-import { runProcedure } from './procedure623671a.ts';
+import { runProcedure } from './procedureV010.ts';
 import { addressesOf, currentBootId, recordingOf, restoreNode } from './recording.ts';
 import { Workload } from './workload.ts';
 

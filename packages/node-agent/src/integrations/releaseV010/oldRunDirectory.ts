@@ -13,7 +13,7 @@ import {
   type RunPlace,
 } from '@hedgerow/core/claims';
 import { readLayoutVersion } from '@hedgerow/core/internal/layouts';
-import { convertLayout1 } from '@hedgerow/core/internal/release623671a';
+import { convertLayout1 } from '@hedgerow/core/internal/releaseV010';
 import * as z from 'zod';
 import { nodeFiles, rootProblem } from '../../rundir/index.ts';
 import type { NodeExport, Part } from './nodeExport.ts';

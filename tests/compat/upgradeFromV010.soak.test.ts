@@ -3,14 +3,14 @@
 import { must } from '@hedgerow/core';
 import { contains, parseAddress, prefixOf } from '@hedgerow/core/address';
 import { afterEach, describe, expect, it } from 'vitest';
-import { readExport } from '../../packages/node-agent/src/integrations/release623671a/index.ts';
+import { readExport } from '../../packages/node-agent/src/integrations/releaseV010/index.ts';
 import type { AgentProcess } from '../support/agentProcess.ts';
 import { createCleanup } from '../support/cleanup.ts';
 import { releaseBuild } from '../support/releases.ts';
 import { requires } from '../support/requires.ts';
 import { createHome, createNode, type TestNode, thisBuild } from '../support/testNode.ts';
 import { until } from '../support/until.ts';
-import { runProcedure } from './procedure623671a.ts';
+import { runProcedure } from './procedureV010.ts';
 import { Workload } from './workload.ts';
 
 const release = '623671a';

@@ -9,7 +9,7 @@ import type {
   NodeDirectories,
   NodeExport,
   SpaceDivision,
-} from '../../integrations/release623671a/index.ts';
+} from '../../integrations/releaseV010/index.ts';
 import { fileErrorText } from '../../support/fileErrorText.ts';
 import { plural } from '../../support/text.ts';
 import { nodeOptions } from '../config/index.ts';
@@ -71,7 +71,7 @@ export const importV010: CommandSpec = {
     if (chosen.length !== 1) return refuse('usage', `Name one of the three steps:\n${stepsHelp}`);
     if (gone !== undefined && found === undefined)
       return refuse('usage', '--gone goes with --found.');
-    const { isAlreadyImported } = await import('../../integrations/release623671a/index.ts');
+    const { isAlreadyImported } = await import('../../integrations/releaseV010/index.ts');
     if (isAlreadyImported(context.config.state)) return printAlreadyImported(context);
     if (file !== undefined) return exportStep(context, file);
     return found === undefined ? joinStep(context) : foundingStep(context, found, gone ?? []);
@@ -94,7 +94,7 @@ function printAlreadyImported(context: CommandContext): Result<unknown> {
 }
 
 async function exportStep(context: CommandContext, file: string): Promise<Result<unknown>> {
-  const { exportNode } = await import('../../integrations/release623671a/index.ts');
+  const { exportNode } = await import('../../integrations/releaseV010/index.ts');
   try {
     accessSync(dirname(file), constants.W_OK);
   } catch (error) {
@@ -130,7 +130,7 @@ async function foundingStep(
   gone: readonly string[],
 ): Promise<Result<unknown>> {
   const { divideSpace, foundFromExports, readExport } = await import(
-    '../../integrations/release623671a/index.ts'
+    '../../integrations/releaseV010/index.ts'
   );
   const exports: NodeExport[] = [];
   for (const file of files) {
@@ -183,7 +183,7 @@ async function joinStep(context: CommandContext): Promise<Result<unknown>> {
   const { command, io } = context;
   const waitMs = parseWaitOption(command);
   if (!waitMs.ok) return waitMs;
-  const { joinAsFounder } = await import('../../integrations/release623671a/index.ts');
+  const { joinAsFounder } = await import('../../integrations/releaseV010/index.ts');
   const { decodeToken } = await import('../../identity/token/index.ts');
   const node = await joinWithRetries({
     token: () => readTokenInput(command, io),
