@@ -192,4 +192,17 @@ export const leaving: readonly Regression[] = [
   },
   mutantNamed('drainEnlistsDead'),
   mutantNamed('cordonLeavesOneGuardian'),
+  {
+    name: 'drainKeepsAwaitedBlock',
+    says: 'a draining node keeps an empty block for a container that the drain evicts',
+    fix: '05924cb7',
+    patches: [
+      {
+        file: 'cluster/leaving/drainSpace.ts',
+        search: 'openedAtMs >= (state.drains?.beganAtMs ?? 0)',
+        replace: 'true',
+      },
+    ],
+    test: ['cluster/leaving/drainSpace.test.ts', 'is withdrawn when a drain begins'],
+  },
 ];

@@ -377,4 +377,33 @@ export const recovery: readonly Regression[] = [
     ],
     test: ['cluster/census/joining.test.ts', 'while a checkpoint awaits the operator'],
   },
+  {
+    name: 'forgetAwaitsPublished',
+    says: 'a forget waits for a transfer that its heir has already published',
+    fix: '25ac2a95',
+    patches: [
+      {
+        file: 'cluster/recovery/nextStep.ts',
+        search: '!isPublished(turn, record)',
+        replace: 'true',
+      },
+    ],
+    test: ['cluster/recovery/nextStep.test.ts', 'waits for another heir only until'],
+  },
+  {
+    name: 'forgetOutbidsHeir',
+    says: 'the reads of a waiting forget keep outbidding the heir',
+    fix: '25ac2a95',
+    patches: [
+      {
+        file: 'cluster/recovery/nextStep.ts',
+        search: 'turn.state.tuning.registerMaxMs / 4',
+        replace: '0',
+      },
+    ],
+    test: [
+      'cluster/recovery/nextStep.test.ts',
+      'pauses for seconds while it waits for another heir',
+    ],
+  },
 ];
