@@ -47,7 +47,11 @@ export const mutants: readonly Mutant[] = [
   {
     name: 'ignore a promise',
     edits: [
-      ['judge.ts', 'record: order === 0 ? record : { ...record, promised: ballot },', 'record,'],
+      [
+        'handleRequest.ts',
+        'record: order === 0 ? record : { ...record, promised: ballot },',
+        'record,',
+      ],
     ],
     model: threeBallots,
   },
@@ -73,7 +77,7 @@ export const mutants: readonly Mutant[] = [
     name: 'accept on a stale ballot',
     edits: [
       [
-        'judge.ts',
+        'handleRequest.ts',
         'if (compareBallots(ballot, record.promised) < 0)\n    return',
         'if (Math.random() > 2) return',
       ],
@@ -82,7 +86,9 @@ export const mutants: readonly Mutant[] = [
   },
   {
     name: 'forget that the next ballot is promised too',
-    edits: [['judge.ts', 'promised: nextBallot(ballot), accepted', 'promised: ballot, accepted']],
+    edits: [
+      ['handleRequest.ts', 'promised: nextBallot(ballot), accepted', 'promised: ballot, accepted'],
+    ],
     model: twoWrites,
   },
   {
@@ -220,14 +226,16 @@ export const mutants: readonly Mutant[] = [
   },
   {
     name: 'let a second seed wipe what was accepted',
-    edits: [['judge.ts', 'if (record.accepted !== undefined)', 'if (record.accepted === null)']],
+    edits: [
+      ['handleRequest.ts', 'if (record.accepted !== undefined)', 'if (record.accepted === null)'],
+    ],
     model: oneToThreeGuardians,
   },
   {
     name: 'seed under the ballot of the Stop, and believe that',
     edits: [
       [
-        'judge.ts',
+        'handleRequest.ts',
         'const accepted = { ballot: seedBallot, digest, signature: new Uint8Array(0), cell };',
         'const accepted = { ballot: seed.ballot, digest, signature: Uint8Array.of(1), cell };',
       ],

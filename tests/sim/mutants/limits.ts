@@ -49,11 +49,15 @@ export const limits: readonly Mutant[] = [
     says: 'a guardian that reaches few of its peers does not vote for a reclaim',
     situation: 'reclaimAmongFew',
     patches: [
-      { file: 'cluster/guarding/justification.ts', search: '  silentMs,', replace: '  isSilent,' },
+      {
+        file: 'cluster/guarding/justification.ts',
+        search: '  silentMs,',
+        replace: '  isLongSilent,',
+      },
       {
         file: 'cluster/guarding/justification.ts',
         search: 'silentMs(turn, owner) >= state.tuning.reclaimMs',
-        replace: 'isSilent(turn, owner)',
+        replace: 'isLongSilent(turn, owner)',
       },
     ],
   },

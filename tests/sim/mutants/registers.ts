@@ -120,13 +120,13 @@ export const registers: readonly Mutant[] = [
         replace: `  if (phase.kind === 'preparing') return prepare(rules, { ...next, tries: 1 });
   const ballot = { ...phase.held.ballot, counter: highest + 1 };
   const again = { ...phase, held: { ...phase.held, ballot }, votes: {}, outbid: [] };
-  return askAll(rules, { ...next, highest: ballot.counter, tries: 1, phase: again });`,
+  return sendRequests(rules, { ...next, highest: ballot.counter, tries: 1, phase: again });`,
       },
       {
         file: 'register/refusals.ts',
         search: 'import { buildAcceptRequest, finishGoal, noEffects, prepare, wholeCellBody }',
         replace:
-          'import { buildAcceptRequest, askAll, finishGoal, prepare, noEffects, wholeCellBody }',
+          'import { buildAcceptRequest, sendRequests, finishGoal, prepare, noEffects, wholeCellBody }',
       },
     ],
   },

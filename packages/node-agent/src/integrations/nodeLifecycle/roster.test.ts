@@ -30,7 +30,14 @@ test.each([
 ])('a new member of the same name %s', (_, address, deleted, draining) => {
   const at = (host: string) => ({ dial: [`/ip4/${host}/tcp/4710`] });
   const before = viewOf([silent('b', at('192.0.2.2')), member('b2', at('192.0.2.9'))], ['a', 'c']);
-  const b = { uid: 'b', machineId: '', address, isDraining: true, isOut: false, isLeaving: false };
+  const b = {
+    uid: 'b',
+    machineId: '',
+    address,
+    isDraining: true,
+    isOutOfService: false,
+    isLeaving: false,
+  };
   const seen = { ...before, nodes: new Map([...before.nodes, ['b', b]]) };
   const roster = updateRoster(threeNodes, seen);
   const view = { ...seen, roster, deleted: deletedMembers(roster, seen) };
