@@ -36,7 +36,7 @@ export interface WaitState {
   readonly mayExtend?: boolean;
   /**
    * The state of the wait. It is created at the first wait, so ADDs that never wait do not pay for it. The caller must
-   * call `budget.asker.end()`.
+   * call `budget.requester.end()`.
    */
   budget?: WaitBudget<PortTicket>;
 }

@@ -7,7 +7,7 @@ import { closeAll, startPeer, until } from './testPeers.ts';
 
 afterEach(closeAll);
 
-/** A port that nobody listens on. */
+/** A port that no process listens on. */
 function freePort(): Promise<number> {
   return new Promise((resolve) => {
     const server = createServer().listen(0, () => {

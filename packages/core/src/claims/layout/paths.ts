@@ -163,7 +163,7 @@ export function attachmentsPath(place: RunPlace): string {
 
 /**
  * The path of a sticky pool's `kept/` directory, or of one link in it. The links bind addresses to names: see
- * `kept.ts`.
+ * `stickyLinks.ts`.
  */
 export function stickyPath(place: RunPlace, pool: string, name: string = ''): string {
   const path = `${place.boot}/pools/${pool}/kept`;

@@ -31,7 +31,7 @@ export interface TicketName {
 
 const ticketPattern = /^([^@]+)@(\d+)-[0-9a-f]+$/;
 
-/** Parses `<wish>@<since>-<id>`. Returns undefined for other names, such as that of a ticket under construction. */
+/** Parses `<request>@<since>-<id>`. Returns undefined for other names, such as that of a ticket under construction. */
 export function parseTicketName(name: string): TicketName | undefined {
   const [, requestName, since] = ticketPattern.exec(name) ?? [];
   return requestName === undefined ? undefined : { name, requestName, sinceMs: Number(since) };

@@ -23,7 +23,7 @@ import { closeHandoverBlocks } from './handover.ts';
  *
  * The alarm `wiped` is the exception, because a wiped run directory casts no doubt on ownership. A start confirms its
  * register as usual, surviving blocks still have their claims and stay open, and reserve blocks open as needed (see
- * `mayOpen`).
+ * `mayOpenBlocks`).
  */
 export function quarantine(turn: Turn, subject: string, alarm: Alarm): void {
   const closesBlocks = alarm.code !== 'wiped';

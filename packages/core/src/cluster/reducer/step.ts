@@ -102,16 +102,15 @@ const stages: readonly Stage[] = [
   },
   {
     run: applyPools,
-    orderReason: 'what a pool excludes counts for all that the other stages open and give',
+    orderReason: "a pool's exclusions apply to the space that later stages open and grant",
   },
   {
     run: stopIfForceForgotten,
-    orderReason:
-      'a member that was given up writes nothing any more: it ends before another stage queues a write',
+    orderReason: 'a force-forgotten member must stop before another stage queues a write',
   },
   {
     run: quarantineIfRevoked,
-    orderReason: 'a node that is no member any more closes its blocks before it opens another one',
+    orderReason: 'a revoked node closes its blocks before it opens another one',
   },
   {
     run: applyFences,
@@ -119,7 +118,7 @@ const stages: readonly Stage[] = [
   },
   {
     run: resumeRestoredRegister,
-    orderReason: 'a register that was given back is read before anything is written to it',
+    orderReason: 'a restored register is read before anything is written to it',
   },
   {
     run: disownOtherStarts,
@@ -129,7 +128,7 @@ const stages: readonly Stage[] = [
     run: advanceCopyConfirmation,
     orderReason: 'a copied state directory boots only after its peers have answered',
   },
-  { run: bootWhenReady, orderReason: 'what needs a booted node comes after its boot is queued' },
+  { run: bootWhenReady, orderReason: 'the boot is queued before the stages that need it' },
   {
     run: recoverFromIsolation,
     orderReason: 'its read of the register goes before the writes that the stages below queue',
@@ -137,8 +136,7 @@ const stages: readonly Stage[] = [
   { run: rewriteIfRequested, orderReason: 'it waits for no write that the stages below queue' },
   {
     run: applyResolutions,
-    orderReason:
-      "blocks that are this node's again are counted by the stages that open and ask for others",
+    orderReason: 'regained blocks are counted before later stages open or request more',
   },
   {
     run: commitHeldBlocks,
@@ -163,15 +161,15 @@ const stages: readonly Stage[] = [
   },
   {
     run: advanceHandovers,
-    orderReason: 'the stages above decide whether this node may still promise or grant a block',
+    orderReason: 'the stages above decide whether this node may still earmark or grant a block',
   },
   {
     run: advanceNames,
-    orderReason: 'what is kept for names is not free space for the stages below',
+    orderReason: 'space bound to sticky names is not free for the stages below',
   },
   {
     run: addRequestedPool,
-    orderReason: 'the keystone is looked for before what follows gives it away',
+    orderReason: 'adding a pool needs the keystone, which a later stage may grant away',
   },
   {
     run: resumeExchange,
@@ -180,7 +178,7 @@ const stages: readonly Stage[] = [
   {
     run: runUpkeep,
     isDue: (_, input) => needsUpkeep(input),
-    orderReason: 'commits, requests and leaving follow from what came in',
+    orderReason: 'commits, requests and leaving depend on the results of the input',
   },
   {
     run: ensureGuardians,
@@ -191,23 +189,23 @@ const stages: readonly Stage[] = [
   {
     run: updatePeers,
     isDue: ({ state }) => state.arePeersStale,
-    orderReason: 'whom this node must hear follows from who keeps its register, and whose it keeps',
+    orderReason: 'the required peers depend on the guardians and the guarded registers',
   },
   {
     run: advanceCensus,
-    orderReason: 'an heir asks before this node, which may be asked as well, answers',
+    orderReason: 'an heir may poll itself, so it sends its queries before it answers',
   },
   {
     run: (turn) => recordOwnAnswer(turn, answerCensusIfReady(turn)),
-    orderReason: 'the answer to a census must know of every write that this step has queued',
+    orderReason: 'the answer to a census must reflect every write that this step has queued',
   },
   {
     run: publishConfirmations,
-    orderReason: 'the census above may have completed the command that confirms',
+    orderReason: 'the census above may have completed the command whose confirmation is published',
   },
   {
     run: publishOwnRecords,
-    orderReason: 'records in force go into the set together with what this step writes',
+    orderReason: 'current records are published together with the writes of this step',
   },
 ];
 

@@ -276,7 +276,7 @@ export interface Peer {
 
 /** An on-demand dial: this node has sent messages to a member that has not connected yet. */
 export interface PendingDial {
-  /** The time of the first message. It resets after a pause of `longestPause` heartbeats. */
+  /** The time of the first message. It resets after a pause of `dialExpiryHeartbeats` heartbeats. */
   readonly sinceMs: number;
   /** When the current attempt to dial the member began. A message after a pause of `dialRetryMs` starts a new one. */
   readonly triedMs: number;

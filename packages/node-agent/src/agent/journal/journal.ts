@@ -19,7 +19,7 @@ import { type Condition, conditionsOf } from './conditions.ts';
 const nameTimeoutMs = 10_000;
 
 /**
- * Delays events about a member until its name is known, or for `patienceMs`. Other entries about a new member often
+ * Delays events about a member until its name is known, or for `nameTimeoutMs`. Other entries about a new member often
  * arrive just before the announcement with its name.
  */
 class UnnamedMemberFilter {

@@ -2,7 +2,7 @@
  * Holds the addresses that are live on this host without a claim, and releases them when they are gone.
  *
  * The agent scans the host at its start, at each leak scan, and before a block opens, returns to the reserve or is
- * granted. When `look` resolves, plugins and the reducer have the result. An incomplete scan holds what it saw,
+ * granted. When `check` resolves, plugins and the reducer have the result. An incomplete scan holds what it saw,
  * releases nothing, and is reported.
  */
 
