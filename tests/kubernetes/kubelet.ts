@@ -69,6 +69,19 @@ mount -o remount,ro "$root"
 exec chroot "$root" "$@"
 `;
 
+/** Creates the files that a node has before any pod runs: CNI plugins, the xtables lock and a machine id. */
+function createNodeFiles(path: Kubelet['path'], name: string, plugins: string): void {
+  mkdirSync(path('opt/cni'), { recursive: true });
+  cpSync(plugins, path('opt/cni/bin'), { recursive: true });
+  mkdirSync(path('run'), { recursive: true });
+  writeFileSync(path('run/xtables.lock'), '');
+  mkdirSync(path('etc'));
+  writeFileSync(
+    path('etc/machine-id'),
+    `${Buffer.from(name).toString('hex').padStart(32, '7e')}\n`,
+  );
+}
+
 /** The node `name` on this host, whose plugins are those of `plugins`. */
 export function createKubelet(
   cleanup: Cleanup,
@@ -79,15 +92,7 @@ export function createKubelet(
 ): Kubelet {
   const nodeRoot = join(home, name);
   const path = (nodePath: string): string => join(nodeRoot, nodePath);
-  mkdirSync(path('opt/cni'), { recursive: true });
-  cpSync(plugins, path('opt/cni/bin'), { recursive: true });
-  mkdirSync(path('run'), { recursive: true });
-  writeFileSync(path('run/xtables.lock'), '');
-  mkdirSync(path('etc'));
-  writeFileSync(
-    path('etc/machine-id'),
-    `${Buffer.from(name).toString('hex').padStart(32, '7e')}\n`,
-  );
+  createNodeFiles(path, name, plugins);
   const start = (pod: PodSpec, container: Container): RunningContainer => {
     const work = mkdtempSync(join(home, 'container-'));
     const sources = { path, work, api, manifests };

@@ -76,6 +76,19 @@ interface PoolRequests {
 
 const codes = { neverStarted: 'tryAgain', agentSilent: 'tryAgain' } as const;
 
+/** Returns a function that reads a pool again, and records that version in `latestPools`. */
+function createPoolRefresher(
+  { port, place, agent }: WaitState,
+  latestPools: Map<string, OpenPool>,
+): (pool: OpenPool) => OpenPool {
+  return (pool) => {
+    const read = readPools(port, place, { pools: [pool.name], setting: '' }, agent);
+    const found = read.ok ? (read.value[0] ?? pool) : pool;
+    latestPools.set(pool.name, found);
+    return found;
+  };
+}
+
 export const add: Verb = (request) => {
   const { port, version, config } = request;
   const attachment = readAttachment(port, config, { netns: true });
@@ -114,12 +127,7 @@ export const add: Verb = (request) => {
     wallMs: () => port.wallMs(),
     waitForSpace: createSpaceWaiter(waiting, ipam.value.waitMs - waitedMs),
     isAgentRunning: () => isRunning(port, agent),
-    poolNow(pool) {
-      const read = readPools(port, place, { pools: [pool.name], setting: '' }, agent);
-      const found = read.ok ? (read.value[0] ?? pool) : pool;
-      latestPools.set(pool.name, found);
-      return found;
-    },
+    poolNow: createPoolRefresher(waiting, latestPools),
     onlyBlocks,
     ...names.value,
     previousName: previousNameOf(ipam.value, names.value.stickyName, attachment.value),

@@ -11,10 +11,22 @@ interface Props {
   readonly onNavigate: (found: SearchResult) => void;
 }
 
+/** The note that explains why results are missing, or an empty string. */
+function statusText(
+  query: string,
+  { problems, completedQuery }: ReturnType<typeof useMatches>,
+  resultCount: number,
+): string {
+  if (query === '') return '';
+  if (completedQuery !== query) return 'Searching all hosts…';
+  if (problems.length > 0) return `Incomplete: ${formatList(problems)}.`;
+  return resultCount === 0 ? 'No matches.' : '';
+}
+
 export function Search({ snapshot, onNavigate }: Props) {
   const [text, setText] = useState('');
   const [activeIndex, setActiveIndex] = useState(0);
-  const { allocations, problems, completedQuery } = useMatches(text.trim());
+  const matches = useMatches(text.trim());
   const field = useRef<HTMLInputElement>(null);
   useKeys((key) => {
     if (key === '/') field.current?.focus();
@@ -23,7 +35,7 @@ export function Search({ snapshot, onNavigate }: Props) {
   const results = find(
     text,
     { ...snapshot, pools: { ...snapshot.pools, ...snapshot.durablePools } },
-    allocations,
+    matches.allocations,
   );
   const selectedIndex = Math.min(activeIndex, results.length - 1);
 
@@ -31,13 +43,6 @@ export function Search({ snapshot, onNavigate }: Props) {
     if (target === undefined) return;
     onNavigate(target);
     close();
-  }
-
-  function statusText(): string {
-    if (text.trim() === '') return '';
-    if (completedQuery !== text.trim()) return 'Searching all hosts…';
-    if (problems.length > 0) return `Incomplete: ${formatList(problems)}.`;
-    return results.length === 0 ? 'No matches.' : '';
   }
 
   function close(): void {
@@ -77,7 +82,7 @@ export function Search({ snapshot, onNavigate }: Props) {
       <Hits
         results={results}
         selectedIndex={selectedIndex}
-        note={statusText()}
+        note={statusText(text.trim(), matches, results.length)}
         onNavigate={navigate}
       />
     </search>

@@ -110,19 +110,20 @@ export function ipamHandle(agent: Agent, membership: Membership): Ipam {
   };
 }
 
-function addressMethods(
+/** Checks a call's options, and runs it on the pools that they select. */
+type PoolRunner = <T extends IpamScope, Value>(
+  options: T,
+  expected: OptionKinds<T>,
+  call: (pools: readonly string[]) => Promise<Result<Value>>,
+) => Promise<IpamResult<Value>>;
+
+function createPoolRunner(
   agent: Agent,
   poolNames: () => readonly string[],
   check: typeof checkStrictOptions,
-): Pick<Ipam, 'allocate' | 'update' | 'lookup' | 'release' | 'list' | 'export' | 'import'> {
+): PoolRunner {
   const isRemoved = trackRemoval(agent);
-
-  /** Checks a call's options, and runs it on the pools that they select. */
-  async function runInPools<T extends IpamScope, Value>(
-    options: T,
-    expected: OptionKinds<T>,
-    call: (pools: readonly string[]) => Promise<Result<Value>>,
-  ): Promise<IpamResult<Value>> {
+  return async (options, expected, call) => {
     const checked = check(options, expected);
     if (!checked.ok) return withPublicCode(checked);
     if (options.signal?.aborted) return refuseAborted();
@@ -131,8 +132,15 @@ function addressMethods(
     const outcome = pools.ok ? await call(pools.value) : pools;
     const awaitsUpgrade = !outcome.ok && outcome.error.code === 'too-old';
     return withPublicCode(outcome, awaitsUpgrade ? 'not-ready' : 'failed');
-  }
+  };
+}
 
+function addressMethods(
+  agent: Agent,
+  poolNames: () => readonly string[],
+  check: typeof checkStrictOptions,
+): Pick<Ipam, 'allocate' | 'update' | 'lookup' | 'release' | 'list' | 'export' | 'import'> {
+  const runInPools = createPoolRunner(agent, poolNames, check);
   return {
     allocate: (name, options = {}) =>
       runInPools(options, optionKinds.allocate, async (pools) => {

@@ -108,6 +108,12 @@ function initialReadiness(ownFile: ReturnType<typeof readLastAgentFile>): Readin
   };
 }
 
+/** The time between heartbeats. A short hold-down shortens it, so that several heartbeats fit in its first half. */
+function heartbeatPeriodSeconds(forgetRestMs: number): number {
+  const maxSeconds = forgetRestMs / 2000 / beatsPerHalfHoldDown;
+  return forgetRestMs === 0 ? heartbeatSeconds : Math.min(heartbeatSeconds, maxSeconds);
+}
+
 /**
  * Creates the writer of agent.json, and writes the file as not ready. The writer calls `onSuspended` if the agent was
  * suspended for over half of the hold-down, because other members may have its blocks by then.
@@ -129,9 +135,7 @@ export function createHeartbeat(
   /** The time of the last attempt to write agent.json. Even a failed write shows that the agent was not suspended. */
   let triedAt = Number.NEGATIVE_INFINITY;
   const { forgetRestMs } = identity;
-  const maxSeconds = forgetRestMs / 2000 / beatsPerHalfHoldDown;
-  const periodSeconds =
-    forgetRestMs === 0 ? heartbeatSeconds : Math.min(heartbeatSeconds, maxSeconds);
+  const periodSeconds = heartbeatPeriodSeconds(forgetRestMs);
   const place = runPlace(root, identity.bootId);
   const checkWritable = throttleWriteCheck(() => place && tryWriting(files, place), periodSeconds);
   let failure: FileError;

@@ -151,6 +151,17 @@ export function createRunDirectory(options: RunDirectoryOptions): Result<RunDire
   );
 }
 
+/** Removes the files of earlier boots in the background. Its problems are added to the returned list when it ends. */
+function startBootCleanup(
+  { member, runDir }: RunDirectoryOptions,
+  { files }: BlockContext,
+  bootId: string,
+): readonly Diagnostic[] {
+  const problems: Diagnostic[] = [];
+  detach(removeOldBoots(files, runDir, { member, bootId }).then((all) => problems.push(...all)));
+  return problems;
+}
+
 function start(
   options: RunDirectoryOptions,
   layout: Layout,
@@ -158,7 +169,7 @@ function start(
   bootId: string,
 ): RunDirectory {
   const { files, place, wallMs } = context;
-  const { member, runDir, namespaces = machineNamespaces } = options;
+  const { namespaces = machineNamespaces } = options;
   const { nowMs = () => performance.now(), collectsLeaks = true, onScan } = options;
   let stopped = false;
   const emit = (event: RunEvent): void => {
@@ -166,10 +177,7 @@ function start(
       if (!stopped) options.onEvent(event);
     });
   };
-  const cleanupProblems: Diagnostic[] = [];
-  detach(
-    removeOldBoots(files, runDir, { member, bootId }).then((all) => cleanupProblems.push(...all)),
-  );
+  const cleanupProblems = startBootCleanup(options, context, bootId);
   const heartbeat = startHeartbeat(options, bootId);
   const previous = new Map<string, ReadonlyMap<Cidr, number>>();
   const keeper = createBlockKeeper({ ...context, previous }, emit);

@@ -75,6 +75,15 @@ function checkDatabase(database: DatabaseSync, path: string): StorageResult<void
   return migrated.ok ? tryStorage(path, () => checkRows(database), 'storage-corrupt') : migrated;
 }
 
+/** Throws if writing `next` would roll the register back to an earlier ballot. */
+function assertBallotOrder(last: Versioned, next: Versioned): void {
+  if (isBefore(next, last)) {
+    throw new Error(
+      `the register went back from ballot ${ballotText(last)} to ${ballotText(next)}`,
+    );
+  }
+}
+
 function assembleStore(
   database: DatabaseSync,
   path: string,
@@ -100,11 +109,7 @@ function assembleStore(
 
   const persist = (write: Write): StorageResult<void> => {
     const next = write.register ?? last;
-    if (isBefore(next, last)) {
-      throw new Error(
-        `the register went back from ballot ${ballotText(last)} to ${ballotText(next)}`,
-      );
-    }
+    assertBallotOrder(last, next);
     const updates = write.updates ?? [];
     const written = transactDurably(database, path, () => {
       if (write.register !== undefined) register.write(write.register);

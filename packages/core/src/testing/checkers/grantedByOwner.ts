@@ -20,6 +20,23 @@ interface TrackedOwnership {
   readonly grants: ReadonlyMap<string, SignedRecord>;
 }
 
+/** Describes the first added holding that the node does not own according to `owners`. */
+function checkNewHoldings(
+  owners: ReadonlyMap<number, string>,
+  { cluster, member, name }: Machine,
+  added: Estate['holdings'],
+): string | undefined {
+  for (const { pool, prefix } of added) {
+    for (const block of cluster.givenUp.blocksOf([{ pool, prefix }])) {
+      const owner = owners.get(block);
+      if (owner === member || cluster.tainted.has(block)) continue;
+      if (cluster.liars.has(member) || cluster.liars.has(owner ?? '')) continue;
+      return `${name} accepts ${prefix}, which ${owner ?? 'nobody'} owns and did not grant to it`;
+    }
+  }
+  return undefined;
+}
+
 /**
  * Tracks the owner of each block independently of the registers, and checks that only the owner holds it. A block moves
  * only when the owner's register has a grant, signed by the owner or decided by its guardians, and the recipient
@@ -71,19 +88,7 @@ export function grantedByOwner(): Checker {
     }
     const { come: added } = changedHoldings(before, after);
     reassignWrittenOff(owners, node, added);
-    return checkNewHoldings(node, added);
-  }
-
-  function checkNewHoldings({ cluster, member, name }: Machine, added: Estate['holdings']) {
-    for (const { pool, prefix } of added) {
-      for (const block of cluster.givenUp.blocksOf([{ pool, prefix }])) {
-        const owner = owners.get(block);
-        if (owner === member || cluster.tainted.has(block)) continue;
-        if (cluster.liars.has(member) || cluster.liars.has(owner ?? '')) continue;
-        return `${name} accepts ${prefix}, which ${owner ?? 'nobody'} owns and did not grant to it`;
-      }
-    }
-    return undefined;
+    return checkNewHoldings(owners, node, added);
   }
 
   return {

@@ -4,6 +4,7 @@ import type { NodeState } from '../../cluster/state/index.ts';
 import { fakeSigner, toHex } from '../../crypto/index.ts';
 import { entryId, signRecord } from '../../entries/idsAndSignatures.ts';
 import { signAdmission } from '../../entries/index.ts';
+import type { SignedRecord } from '../../entries/types.ts';
 import type { FaultEvent, Machine, World } from '../contract/index.ts';
 import { defineFault } from './define.ts';
 import { emptyCensusAnswer } from './forgedControl.ts';
@@ -59,6 +60,26 @@ const pinMessages = {
   pinsStored: { type: 'pinsStored', id: zeroHash },
 } as const;
 
+/** A grant to `member` that the non-member signs. It copies a pending grant if there is one. */
+function forgeGrant(
+  cluster: World,
+  network: string,
+  pool: string,
+  member: Machine['member'],
+): SignedRecord {
+  const pendingGrant = pendingGrants(cluster)[0]?.record.body;
+  return signRecord(fakeSigner(from), {
+    network,
+    pool,
+    prefix: '10.32.0.0/26',
+    version: 9,
+    predecessors: [zeroHash],
+    kind: 'grant',
+    ...pendingGrant,
+    owner: member,
+  });
+}
+
 /** One message of each type, as plausible as a non-member can make it. */
 function allMessageTypes(
   cluster: World,
@@ -73,17 +94,7 @@ function allMessageTypes(
   const admission = signAdmission(signer, body);
   const update = cluster.replicas.published(signer, 'strange', entryId(admission), admission);
   const counters = { epoch: 9, taken: 9, given: 9 };
-  const pendingGrant = pendingGrants(cluster)[0]?.record.body;
-  const record = signRecord(signer, {
-    network,
-    pool,
-    prefix: '10.32.0.0/26',
-    version: 9,
-    predecessors: [zeroHash],
-    kind: 'grant',
-    ...pendingGrant,
-    owner: member,
-  });
+  const record = forgeGrant(cluster, network, pool, member);
   return {
     hello: {
       type: 'hello',

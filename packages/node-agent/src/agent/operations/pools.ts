@@ -87,6 +87,22 @@ function listPools(parts: Dependencies): readonly PoolReport[] {
   return allPools(parts).map((pool) => poolReport(parts, pool));
 }
 
+/** Refuses a change that has no effect, and explains why the pool may still differ from what was requested. */
+function refuseSameProperties(pool: Pool, isEnabled: boolean): Result<PoolPlan> {
+  const growthHint =
+    pool.grownFrom === undefined
+      ? ''
+      : ' A pool that has grown always keeps its default gateway, and excludes the addresses that its earlier subnets reserved.';
+  const zones =
+    pool.zone !== undefined && isEnabled
+      ? ` It serves only zone ${pool.zone.join(' and ')}. On other hosts, an older plugin calls it disabled: upgrade that plugin.`
+      : '';
+  return refuseNoChange(
+    'same',
+    `Pool ${pool.name} already has these properties.${growthHint}${zones}`,
+  );
+}
+
 /** See `Agent.planPool`. */
 function planPool(
   parts: Dependencies & Pick<Parts, 'sharedNames'>,
@@ -106,18 +122,7 @@ function planPool(
   const next = Pools.preview(pools, pool, properties.value);
   const [before, after] = [poolReport(parts, pool), poolReport(parts, next)];
   if (JSON.stringify(before) === JSON.stringify(after)) {
-    const growthHint =
-      pool.grownFrom === undefined
-        ? ''
-        : ' A pool that has grown always keeps its default gateway, and excludes the addresses that its earlier subnets reserved.';
-    const zones =
-      pool.zone !== undefined && properties.value.disabled === null
-        ? ` It serves only zone ${pool.zone.join(' and ')}. On other hosts, an older plugin calls it disabled: upgrade that plugin.`
-        : '';
-    return refuseNoChange(
-      'same',
-      `Pool ${name} already has these properties.${growthHint}${zones}`,
-    );
+    return refuseSameProperties(pool, properties.value.disabled === null);
   }
   // Validate again, because a grown pool's retained reserved addresses count against the limit on exclusions.
   const validated = parseProperties(next, []);

@@ -21,6 +21,18 @@ export function listenAddresses({ listen }: Pick<AgentOptions, 'listen'>): reado
   return listen ?? defaultListen;
 }
 
+/** Passes on a peer's key ring if this node adopts it, and replies with this node's ring if that is newer. */
+function exchangeKeyRing(
+  preSharedKeys: Parts['preSharedKeys'],
+  transport: Transport,
+  from: MemberId,
+  encodedRing: Uint8Array,
+): void {
+  if (preSharedKeys.receiveKeyRing(from, encodedRing)) transport.sendKeys(encodedRing);
+  const newerRing = preSharedKeys.ringIfNewerThan(encodedRing);
+  if (newerRing !== undefined) transport.sendKeys(newerRing, from);
+}
+
 /**
  * Creates the transport, which connects this node to other members. `parts` is called only after the transport has
  * started.
@@ -64,11 +76,7 @@ export async function openTransport(
       onNameLog: (from, frame) => parts().sharedNames.receive(from, frame),
       onDialFault: (fault) => reportDialFault(parts(), fault),
       rejectionReason: (peer) => explainNonMember(node, peer),
-      onKeys: (from, encodedRing) => {
-        if (preSharedKeys.receiveKeyRing(from, encodedRing)) transport.sendKeys(encodedRing);
-        const newerRing = preSharedKeys.ringIfNewerThan(encodedRing);
-        if (newerRing !== undefined) transport.sendKeys(newerRing, from);
-      },
+      onKeys: (from, encodedRing) => exchangeKeyRing(preSharedKeys, transport, from, encodedRing),
       ...requestHandlers(requests),
       onJoin: (peer, question, remoteAddress) => answerJoin(parts(), peer, question, remoteAddress),
       onMessage: (from, message) => {

@@ -68,6 +68,20 @@ export type StatusSources = Pick<
   | 'tunnel'
 >;
 
+/** The alarms of all subsystems, each with its advice. */
+function collectAlarms(
+  parts: StatusSources,
+  dials: ReturnType<Parts['transport']['dials']>,
+): Status['alarms'] {
+  return [
+    ...duplicateAlarms(parts),
+    ...alarmsOf(parts.shell.state),
+    ...(parts.reports.failedVotes ?? []),
+    ...otherClusterAlarms(dials),
+    ...alarmsForNames(parts),
+  ].map(({ member, countsLive, ...each }) => withAdvice(parts, 'alarm', each));
+}
+
 /** What `hedgerow status` shows. If `onlyPeers` is given, it lists only those peers. */
 export function statusOf(parts: StatusSources, onlyPeers?: ReadonlySet<MemberId>): Status {
   const { shell, env, genesis, pools, state, name, routeProblems } = parts;
@@ -108,13 +122,7 @@ export function statusOf(parts: StatusSources, onlyPeers?: ReadonlySet<MemberId>
     waiting: summarizeSimilar(emptyIfClone(node, pending)).map((each) =>
       withAdvice(parts, 'waiting', withRemovalAdvice(parts, each)),
     ),
-    alarms: [
-      ...duplicateAlarms(parts),
-      ...alarmsOf(node),
-      ...(parts.reports.failedVotes ?? []),
-      ...otherClusterAlarms(dials),
-      ...alarmsForNames(parts),
-    ].map(({ member, countsLive, ...each }) => withAdvice(parts, 'alarm', each)),
+    alarms: collectAlarms(parts, dials),
     ...noticeFields(parts, onlyPeers === undefined, pending),
     ...migrationsInForce(parts),
     ...offlineStatus(parts),
