@@ -23,7 +23,7 @@ function parsed(text: string) {
 
 vi.mock('../../packages/node-agent/src/host/leaks/liveAddresses.ts', async (original) => ({
   ...(await original<object>()),
-  addressesSeen: async () => ({
+  scanAddresses: async () => ({
     addresses: host.live.map((text) => ({ ...parsed(text), process: '1' })),
   }),
 }));

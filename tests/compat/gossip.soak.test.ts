@@ -1,15 +1,15 @@
 // Gossip batches beside the transport of the release 45f18412, which knows nothing of them.
 import { join } from 'node:path';
 import { afterEach, beforeAll, describe, expect, it } from 'vitest';
-import * as squeeze from '../../packages/node-agent/src/transport/compression.ts';
+import * as compression from '../../packages/node-agent/src/transport/compression.ts';
 import * as gossip from '../../packages/node-agent/src/transport/gossip.ts';
-import * as gate from '../../packages/node-agent/src/transport/membershipCheck.ts';
+import * as membershipCheck from '../../packages/node-agent/src/transport/membershipCheck.ts';
 import * as nodes from '../../packages/node-agent/src/transport/node.ts';
 import * as peers from '../../packages/node-agent/src/transport/testPeers.ts';
 import { releaseBuild } from '../support/releases.ts';
 import { requires } from '../support/requires.ts';
 
-const today = { ...gate, ...gossip, ...nodes, ...squeeze };
+const today = { ...membershipCheck, ...gossip, ...nodes, ...compression };
 type Build = typeof today;
 
 /** A node with gossip and nothing else, so that anti-entropy cannot hide a loss. */
@@ -23,8 +23,8 @@ async function gossiper(build: Build, n: number) {
   peers.closeLater(async () => node.stop());
   await node.start();
   const heard: string[] = [];
-  const squeezer = new build.Compressor(peers.network);
-  const publish = build.startGossip(node.services.gossip, squeezer, (_from, update) => {
+  const compressor = new build.Compressor(peers.network);
+  const publish = build.startGossip(node.services.gossip, compressor, (_from, update) => {
     heard.push(new TextDecoder().decode(update));
     return 'accept';
   });
@@ -40,7 +40,9 @@ describe.skipIf(requires({ release: '45f18412' }))('gossip with nodes of 0.1.1',
     );
     const files = ['gate.js', 'gossip.js', 'node.js', 'squeeze.js'];
     const modules = await Promise.all(files.map((file) => import(join(folder, file))));
-    released = Object.assign({}, ...modules);
+    // That release has other names for two classes.
+    const { Gate, Squeezer, ...others } = Object.assign({}, ...modules);
+    released = { ...others, MembershipCheck: Gate, Compressor: Squeezer };
   }, 900_000);
   afterEach(peers.closeAll);
 

@@ -50,11 +50,12 @@ export async function recordNotes({ tree }: ReleaseBuild, folder: string): Promi
   storeClones({ putNotes: (notes: object) => Object.assign(rows, notes) }, samples.clones);
 
   const secret = { metadata: { name: 'roster' } };
-  const ask = (_method: string, _path: string, body: object) => ({
+  const request = (_method: string, _path: string, body: object) => ({
     ok: true,
     value: Object.assign(secret, body),
   });
-  await writeRoster({ namespace: 'hedgerow', ask }, { secret }, samples.roster);
+  // Older releases call the client's method `ask`.
+  await writeRoster({ namespace: 'hedgerow', request, ask: request }, { secret }, samples.roster);
 
   return { samples, files: packTree(folder), rows, rosterSecret: secret };
 }
