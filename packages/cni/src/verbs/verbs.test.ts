@@ -113,7 +113,7 @@ describe('DEL', () => {
     expect(add(node, 'c1').answer).toMatchObject({ code: 105 });
   });
 
-  test('releases an address in a draining block', () => {
+  test('releases an address in a closing block', () => {
     const node = createTestNode(ipv4Block);
     add(node, 'c1');
     drainBlock(node.files, node.place, 'default', prefixOf(ipv4Block));

@@ -214,7 +214,7 @@ test('a waiting ADD allocates from a block that is published meanwhile', () => {
   expect(addressTexts(bed.add(pod('a'), { wait }))).toEqual(['10.244.0.4']);
 });
 
-test('ADD does not allocate from a draining block', () => {
+test('ADD does not allocate from a closing block', () => {
   const bed = createTestbed({ pools: [smallPool(block, '10.244.0.8/30')] });
   bed.add(pod('a'));
   drainBlock(bed.files, bed.place, 'default', prefixOf(block));

@@ -52,7 +52,7 @@ describe('a sticky name', () => {
     expect(text(bed.add(pod('z'), { wait: () => false }))).toBe(given[2]);
   });
 
-  test('does not get its address back if that is excluded or its block is draining', () => {
+  test('does not get its address back if that is excluded or its block is closing', () => {
     const bed = sticky();
     const first = text(bed.add(pod('a'), named('db')));
     bed.del(pod('a'));

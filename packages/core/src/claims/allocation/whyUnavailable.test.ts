@@ -78,7 +78,7 @@ test('the error for an address in hold-down points to `hedgerow status` on its o
   );
 });
 
-test('a request for an address in a draining block fails with not-here', () => {
+test('a request for an address in a closing block fails with not-here', () => {
   const bed = bedOfTwo();
   bed.add(pod('a'));
   drainBlock(bed.files, bed.place, 'default', prefixOf('10.244.0.4/30'));
