@@ -44,7 +44,7 @@ function publishing(make: ReplicaFactory): void {
     expect(pull(make('b'), replica)?.added).toHaveLength(2);
   });
 
-  test('after a failed write, prepare returns the same update unless that was abandoned', () => {
+  test('after a failed write, preparing the same entries returns the same update, until the caller abandons it', () => {
     const replica = make('a');
     const first = replica.prepare([grant(1)]);
     expect(replica.prepare([grant(1)])).toBe(first);
@@ -94,7 +94,7 @@ function receiving(make: ReplicaFactory): void {
     expect(b.receive(update).refused).toBeUndefined();
   });
 
-  test('one entry published by two members is one entry', () => {
+  test('an entry that two members publish is stored only once', () => {
     const [a, b] = [make('a'), make('b')];
     publish(a, grant(1));
     publish(b, grant(1));
@@ -104,7 +104,7 @@ function receiving(make: ReplicaFactory): void {
     expect([a.size, a.hash()]).toEqual([1, b.hash()]);
   });
 
-  test('one proof published by two members is one entry', () => {
+  test('a proof that two members publish is stored only once', () => {
     const [a, b] = [make('a'), make('b')];
     publish(a, proof(0, 'a'));
     publish(b, proof(0, 'b'));

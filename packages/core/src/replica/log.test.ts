@@ -92,7 +92,7 @@ describe.each(kinds)('%s replica', (kind, make) => {
     expect(known.vector()).toEqual(before);
   });
 
-  test("a log beyond a member's limit is refused from that member, but accepted if another relays it", () => {
+  test("a member's log beyond the limit on its number of logs is refused from it, but accepted if another relays it", () => {
     const [known, other] = [make('a'), make('b')];
     const begun = Array.from({ length: maxLogs + 1 }, (_, n) =>
       encoding.update({
@@ -113,7 +113,7 @@ describe.each(kinds)('%s replica', (kind, make) => {
     expect(known.receive(last, { member: 'b' }).refused).toBeUndefined();
   });
 
-  test('what a member published counts whether its revocation comes before or after', () => {
+  test("replicas keep a revoked member's entries, whether they receive its revocation before or after them", () => {
     const [early, late, fresh] = [make('a'), make('b'), make('newcomer')];
     const revocation = signRevocation(authority, { network, member: 'newcomer', sequence: 1 });
     publish(fresh, sponsor, newcomer, grant(1), announcement('newcomer', 1));

@@ -161,7 +161,7 @@ test('stored entries are read without signature checks, but are refused with the
   expect(decodeTrusted({ ...struct, value: new Uint8Array(9) })).toMatchObject({ ok: false });
 });
 
-test('client ids have 53 bits, and differ by member and by store', () => {
+test('the client ids of logs have 53 bits, and differ by member and by store', () => {
   const ids = ['a', 'b'].flatMap((member) => ['s', 't'].map((store) => clientIdOf(member, store)));
   expect(new Set(ids).size).toBe(4);
   const many = Array.from({ length: 2000 }, (_, n) => clientIdOf(`m${n}`, 's'));

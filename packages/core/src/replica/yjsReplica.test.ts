@@ -99,7 +99,7 @@ test('an update with different bytes for a known position is still validated', (
 });
 
 describe('a restart', () => {
-  test('on the stored updates, in any order, gives the same replica', () => {
+  test('from the stored updates, in any order, gives the same replica', () => {
     const before = make('a');
     const stored = publish(before, 0, 40);
     const after = make('a');
@@ -136,7 +136,7 @@ describe('a restart', () => {
     expect(after.hash()).toHaveLength(64);
   });
 
-  test('on a snapshot gives the same replica', () => {
+  test('from a snapshot gives the same replica', () => {
     const before = make('a');
     const many = Array.from({ length: 3000 }, (_, n) => grant(n));
     for (let left = true; left; ) {
@@ -152,7 +152,7 @@ describe('a restart', () => {
     expect([after.hash(), after.vector()]).toEqual([before.hash(), before.vector()]);
   });
 
-  test('with nothing stored is an empty replica', () => {
+  test('with nothing stored gives an empty replica', () => {
     expect(make('a').load([])).toEqual({ places: 0, problems: [] });
     expect([...make('a').snapshot()]).toEqual([]);
   });

@@ -92,7 +92,7 @@ describe('an agent', () => {
     expect((await started({ machine: moved })).status().state).not.toBe('quarantined');
   });
 
-  it('has written the reason for plugins by the time that it reports quarantine', async () => {
+  it('has written the reason for its quarantine to agent.json by the time that it reports that state', async () => {
     await stopped(await started());
     const suspect = await started({ machine: { machine: 'b'.repeat(31) + 2 } });
     expect(suspect.status().state).toBe('quarantined');
@@ -101,7 +101,7 @@ describe('an agent', () => {
     expect(told).toMatchObject({ ready: false, pools: { default: { reason } } });
   });
 
-  it('counts the addresses in its closed blocks in the alarm, until they are released', async () => {
+  it('in quarantine says in its alarm how many addresses are still in use, until they are released', async () => {
     const before = await started();
     await before.allocate({ pool: 'default', attachment: 'c1' });
     await stopped(before);

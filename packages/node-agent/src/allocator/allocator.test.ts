@@ -54,7 +54,7 @@ describe('an allocator beside a running agent', () => {
     [{ default: 'lan' }, 'lists of pool names'],
     [{ default: ['default'] }, 'only once'],
     [{ default: ['six'] }, 'must be IPv4 pools'],
-  ])('refuses the fallbacks %j', async (fallbackPools, why) => {
+  ])('refuses the invalid fallbackPools %j, and says why', async (fallbackPools, why) => {
     const request = { attachment: 'f', pools: ['default'], fallbackPools: fallbackPools as never };
     expect(await docker.allocate(request)).toMatchObject({
       error: { code: 'bad-option', message: expect.stringContaining(why) },

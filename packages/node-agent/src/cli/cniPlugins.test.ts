@@ -28,7 +28,7 @@ function install(hostFiles: Readonly<Record<string, string>>, neededPlugins: rea
 
 const glibc = (minor: number) => ({ 'usr/lib64/libc.so.6': `\0GLIBC_2.9\0GLIBC_2.${minor}\0` });
 
-it('installs the plugins on a host whose glibc is new enough', () => {
+it('install copies the CNI plugins to a host whose glibc is new enough', () => {
   expect(install(glibc(34), ['ptp'])).toEqual({ ok: true, said: '', files: ['loopback', 'ptp'] });
 });
 
@@ -37,17 +37,17 @@ it.each([
   [{ 'lib/ld-musl-x86_64.so.1': '' }, 'has no glibc'],
   // In a container, these links would lead to its own glibc.
   [{ 'usr/lib/ld-musl-x86_64.so.1': '', lib: '-> /usr/lib', lib64: '-> /usr/lib' }, 'has no glibc'],
-])('changes nothing if the network needs a plugin that cannot run', (host, has) => {
+])('install fails and changes nothing if the network needs a plugin that cannot run on the host', (host, has) => {
   const said = expect.stringContaining(`ptp need glibc 2.34, and this host ${has}`);
   expect(install(host, ['ptp'])).toEqual({ ok: false, said, files: [] });
 });
 
-it('leaves out a plugin that cannot run if the network does not need it', () => {
+it('install skips a plugin that cannot run on the host if the network does not need it', () => {
   const said = expect.stringContaining('not installed');
   expect(install(glibc(28), [])).toEqual({ ok: true, said, files: ['loopback'] });
 });
 
-it("accepts an old host that has the network's plugins", () => {
+it("install succeeds on a host with an old glibc that already has the network's plugins", () => {
   expect(install({ ...glibc(17), 'bin/ptp': '' }, ['ptp'])).toMatchObject({ ok: true, said: '' });
 });
 

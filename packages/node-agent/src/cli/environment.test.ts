@@ -11,7 +11,7 @@ it.each([
   ['another init system', {}, [unit], /^hedgerow agent$/],
   ['a container', { container: 'oci' }, [unit], /^hedgerow agent$/],
   ['a pod', { KUBERNETES_SERVICE_HOST: 'api' }, [unit], /^Kubernetes starts the agent/],
-])('advises how to start the agent under %s', (_name, env, files, start) => {
+])('the advice on how to start the agent fits the environment: %s', (_name, env, files, start) => {
   const exists = (path: string): boolean => files.includes(path);
   expect(startAdvice(new Command(), detectEnvironment(env, exists), exists).start).toMatch(start);
 });

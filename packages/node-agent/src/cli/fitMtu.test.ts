@@ -25,6 +25,6 @@ it.each<[Partial<Options>, number, number | undefined]>([
   expect(fitted(options, uplink)).toEqual([{ type: 'ptp', mtu }, { type: 'portmap' }]);
 });
 
-it('a network keeps the MTU that it sets', () => {
+it("a network that sets its own MTU keeps it instead of the tunnel's", () => {
   expect(fitted({}, 1500, { mtu: 1500 })[0].mtu).toBe(1500);
 });

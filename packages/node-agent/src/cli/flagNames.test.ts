@@ -8,7 +8,7 @@ it('command line messages show library options as flags, and keep other words in
   );
 });
 
-it("leaves a user's text unchanged", () => {
+it("rewriting options as flags leaves a user's quoted text and unknown words unchanged", () => {
   expect(withFlagNames('"laptop `member`" has `constructor`: add `force`')).toBe(
     '"laptop `member`" has `constructor`: add --force',
   );

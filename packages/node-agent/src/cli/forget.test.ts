@@ -249,7 +249,7 @@ describe('forget', () => {
 test.each([
   ['forget birch', false],
   ['forget birch --now', true],
-])('a plain member is refused before it is asked to confirm %s', async (command, isGone) => {
+])('on a host that is not an operator, %s is refused before the confirmation prompt', async (command, isGone) => {
   const members = [
     { member: '12D3a', name: 'alder', role: 'member' },
     { member: '12D3c', name: 'cedar', role: 'operator' },

@@ -119,7 +119,7 @@ test("--verbose prints the commands of the agent's plan unchanged", async () => 
 });
 
 test.each(['wrong-identity', 'same-address'])(
-  'the former member of a restored host can be removed at once: %s',
+  'status advises forgetting the former member of a restored host, after the connection failure %s',
   async (fault) => {
     expect(await printed({ count: 3, fault, names: ['h1', 'h2', 'h2'] })).toMatch(
       /host h2 was restored.*K2 is its former member.*hedgerow forget K2$/s,
@@ -127,7 +127,7 @@ test.each(['wrong-identity', 'same-address'])(
   },
 );
 
-test('no removal is offered for a host that answers, or beside an alarm', async () => {
+test('status suggests no forget for a host that answers, or while this node has an alarm', async () => {
   expect(await printed({ fault: 'wrong-key' })).not.toContain('forget h2');
   const alarms = [alarm('revoked', 'revoked', {})];
   expect(await printed({ more: { alarms } })).not.toContain('forget h2');

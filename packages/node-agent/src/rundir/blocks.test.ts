@@ -72,7 +72,7 @@ describe('a block in the run directory', () => {
     expect(await takeEvents()).toContainEqual(withdrawn);
   });
 
-  test('that a start finds has its usage reported before the reducer sets a goal for it', async () => {
+  test("that exists at the agent's start has its usage reported, even before the reducer sets a goal for it", async () => {
     start().publish(block);
     await takeEvents();
     claimAddress('10.0.1.5');

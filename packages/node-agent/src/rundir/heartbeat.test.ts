@@ -48,7 +48,7 @@ test.each([
   [24 * 3_600_000, 10],
   [16_000, 2],
 ])(
-  'agent.json is refreshed well before plugins stop, at half of a hold-down of %d ms',
+  'with a hold-down of %d ms, agent.json is refreshed well before plugins would stop allocating',
   (forgetRestMs, every) => {
     const files = createMemoryFiles({ nowMs: () => 0 });
     files.mkdir('/run');

@@ -161,7 +161,7 @@ function expectMigrated(): void {
   expect(everything(stores.reopen(store))).toEqual(written);
 }
 
-it('schema 7 gets the table for a checkpoint', () => {
+it('the migration from schema 7 adds the checkpoint table', () => {
   alter('DROP TABLE checkpoint; DROP TABLE name_log; PRAGMA user_version = 7');
   expectMigrated();
 });
@@ -179,7 +179,7 @@ it('the migration from schema 6 adds checksums in one transaction, or changes no
   expectMigrated();
 });
 
-it('only a damaged state is set aside, and an interrupted move is finished', () => {
+it('a state directory is archived only if it is damaged, and an interrupted archiving is completed', () => {
   const { directory } = stores;
   const locked = stores.open();
   expect(damagedState(directory)).toBeUndefined();

@@ -13,7 +13,7 @@ it.each([
   ['an unknown function', 'SELECT absent(?)'],
   ['a broken constraint', 'INSERT INTO t VALUES (length(?), NULL)'],
   ['a wrong type', "INSERT INTO t VALUES (?, 'name')"],
-])('%s is reported as our bug, even during the check for damage', (_, sql) => {
+])('an SQL statement with %s is reported as a bug in Hedgerow, even during the check for damage', (_, sql) => {
   const work = (): unknown => database.prepare(sql).run('text');
   expect(tryStorage('db', work)).toMatchObject({ error: bug });
   expect(tryStorage('db', work, 'storage-corrupt')).toMatchObject({ error: bug });

@@ -14,7 +14,7 @@ beforeEach(() => {
 });
 afterEach(() => stores.end());
 
-it('keeps all writes after a process that lost its lock was killed while closing', () => {
+it('the store keeps all writes after a process that lost its lock was killed while closing it', () => {
   const second = stores.childArguments(`
     process.getBuiltinModule('node:child_process').spawnSync = () => ({ status: null });
     openStore(directory).value.close();

@@ -18,7 +18,7 @@ function today() {
 const addColumn = 'ALTER TABLE notes ADD COLUMN later TEXT';
 const fillColumn = 'UPDATE notes SET later = value';
 
-it('runs the migrations in order, once', () => {
+it('a schema upgrade runs the migrations in order, each only once', () => {
   const { database, version, notes } = today();
   const steps = { [version]: addColumn, [version + 1]: fillColumn };
   expect(checkSchema(database, 'db', version + 2, steps).ok).toBe(true);
@@ -30,7 +30,7 @@ it('runs the migrations in order, once', () => {
 it.each([
   ['is missing', undefined, 'storage-older'],
   ['fails', 'UPDATE absent SET x = 1', 'storage-internal'],
-])('changes nothing when the second migration %s', (_how, second, code) => {
+])('a schema upgrade changes nothing if its second migration %s', (_how, second, code) => {
   const { database, version, notes } = today();
   const steps = { [version]: addColumn, ...(second && { [version + 1]: second }) };
   expect(checkSchema(database, 'db', version + 2, steps)).toMatchObject({ error: { code } });

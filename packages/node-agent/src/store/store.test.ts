@@ -29,7 +29,7 @@ describe('a store', () => {
     expect(statSync(databasePath(stores.directory)).mode & 0o777).toBe(0o600);
   });
 
-  it('keeps register and updates of one write together, over a restart', () => {
+  it('keeps both the register and the updates of one write across a restart', () => {
     must(createStore(stores.directory, contents));
     const store = stores.open();
     must(store.persist({ register: registerAt(2), updates: [new Uint8Array([8, 9])] }));

@@ -8,7 +8,7 @@ vi.mock('../support/upHost.ts', () => ({
 it.each([
   ['/of-up', ['hedgerow down --force', 'hedgerow up TOKEN', 'hedgerow up']],
   ['/other', ['hedgerow rejoin TOKEN']],
-])('a damaged database in %s advises %j', (stateDir, commands) => {
+])('the error for a damaged database in the state directory %s advises the commands %j', (stateDir, commands) => {
   const refused = storageRefusal('storage-corrupt', `${stateDir}/state.db`);
   expect(!refused.ok && refused.error.message.match(/hedgerow [^`]+/g)).toEqual(commands);
 });

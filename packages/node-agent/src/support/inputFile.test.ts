@@ -18,7 +18,7 @@ it.each([
   ['UTF-16LE with a mark', Buffer.from(`\uFEFF${text}`, 'utf16le')],
   ['UTF-16BE', Buffer.from(text, 'utf16le').swap16()],
   ['UTF-16BE with a mark', Buffer.from(`\uFEFF${text}`, 'utf16le').swap16()],
-])('reads %s from a file and from a stream', async (_, bytes) => {
+])('input in %s is decoded alike from a file and from a stream', async (_, bytes) => {
   writeFileSync(path, bytes);
   expect(readInputText(path, 'token')).toBe(text);
   async function* byteByByte() {
@@ -27,14 +27,14 @@ it.each([
   expect(await readInputStream(byteByByte(), 'token')).toBe(text);
 });
 
-it('reads a file of exactly the limit, and refuses one more byte', () => {
+it('an input file of exactly the size limit is read, and one byte more is refused', () => {
   writeFileSync(path, 'x'.repeat(2 ** 20));
   expect(readInputText(path, 'configuration file')).toHaveLength(2 ** 20);
   writeFileSync(path, 'x', { flag: 'a' });
   expect(() => readInputText(path, 'configuration file')).toThrow(/too large.*at most 1 MiB/);
 });
 
-it('refuses an endless device and an endless stream', async () => {
+it('input from an endless device or an endless stream is refused', async () => {
   expect(() => readInputText('/dev/zero', 'passphrase file')).toThrow('at most 64 KiB');
   async function* endless() {
     for (;;) yield new Uint8Array(4096);
@@ -42,7 +42,7 @@ it('refuses an endless device and an endless stream', async () => {
   await expect(readInputStream(endless(), 'token')).rejects.toThrow('at most 1 MiB');
 });
 
-it('reads a pipe to its end', async () => {
+it('input from a pipe is read to its end', async () => {
   const pipe = join(folder, 'pipe');
   execFileSync('mkfifo', [pipe]);
   const writer = spawn('sh', ['-c', '{ echo one; echo two; } >"$0"', pipe]);

@@ -211,7 +211,7 @@ it('an operator must confirm the exact number of durable addresses for a force-f
   expect(other.forgotten.map(({ outcome }) => outcome)).toEqual(['refused', 'refused', 'done']);
 });
 
-it('yields a disputed block only after its durable addresses are released, also after a reboot', () => {
+it('a node yields a disputed block only after its durable addresses are released, even across a reboot', () => {
   const { cluster, other, owner, run, powerOff, wait } = stage(3, { checkers: () => [] });
   const holding = owner.disk.register.estate.holdings.find(({ durableKeys }) => durableKeys);
   const grant = [...(owner.replica?.ids() ?? [])]

@@ -170,7 +170,7 @@ it('a force-forget counts a transfer of durable addresses to the forgotten membe
   expect(owner.forgotten).toMatchObject([{ message: expect.stringContaining('released: 2') }]);
 });
 
-it('refuses to hand a durable address over to a VM', () => {
+it('a node refuses to hand a durable address over to a VM', () => {
   const { owner, heir, wait } = stage(3, {
     pools: [{ name: 'default', prefix: '10.96.0.0/26', blockLength: 32, subnet: 'pool' }],
   });

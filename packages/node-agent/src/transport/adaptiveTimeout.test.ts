@@ -12,7 +12,7 @@ it.each([
   [499, 1],
   [1000, 3],
   [3_600_000, 8],
-])('a stall of %i ms during a timeout multiplies it by %i', (delayMs, multiplier) => {
+])('an event loop stall of %i ms during a timeout multiplies the timeout by %i', (delayMs, multiplier) => {
   const expire = vi.fn();
   setAdaptiveTimeout(1000, expire);
   vi.spyOn(loopDelays, 'within').mockReturnValue([0, delayMs, 0]);

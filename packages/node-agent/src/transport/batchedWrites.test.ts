@@ -27,7 +27,7 @@ it('a closing multiplexer writes its frames without batching', () => {
   expect(written()).toEqual([10, 12]);
 });
 
-it('a full connection still tells the sender to wait', () => {
+it("a batched send still signals backpressure when the connection's buffer is full", () => {
   const { connection, write, send } = batched();
   connection.writableNeedsDrain = true;
   write.mockReturnValue(false);

@@ -41,7 +41,7 @@ test('other work runs during a burst of messages', async () => {
   await vi.waitFor(() => expect(got.length).toBe(200), 10_000);
 });
 
-test('other work runs after each message that caused a sync', async () => {
+test('the reader yields to other work after each message that caused a disk sync', async () => {
   const { got, arrive } = await reading(() => syncTimes.record(1));
   arrive(20);
   await immediate();
@@ -68,7 +68,7 @@ test('an urgent frame overtakes a full queue', async () => {
   for (const byte of [1, 6, 2, 3, 4]) expect((await frames.read()).get(0)).toBe(byte);
 });
 
-test('a connection stays while data arrives ahead of the answer to a ping', async () => {
+test('a connection stays open despite an unanswered ping as long as other data arrives', async () => {
   const [here] = multiaddrConnectionPair();
   const muxer = watchedMuxer(20)().createStreamMuxer(here);
   const ping = vi.fn(({ signal }: { signal?: AbortSignal } = {}) => {

@@ -35,7 +35,7 @@ describe('message compression', () => {
     expect(keptBytes / frames.length).toBeLessThan(4_096);
   });
 
-  it('halves an entry, because its dictionary has the field names and the cluster id', () => {
+  it('shrinks an entry to less than half, because its dictionary has the field names and the cluster id', () => {
     const member = `12D3KooW${randomBytes(33).toString('base64url')}`;
     const body = { network, member, sequence: 1, name: 'birch', zone: '', store: 'ab'.repeat(16) };
     const signature = randomBytes(64);

@@ -108,7 +108,7 @@ describe('the workload of scripts', () => {
     return names.size;
   }
 
-  it('makes two nodes allocate in most runs that have several', () => {
+  it('makes at least two nodes allocate in most runs with more than one node', () => {
     const several = script({ nodes: 3, lastsMs }).filter(({ nodes }) => nodes > 1);
     const drawn = fc.sample(several, { numRuns: 10, seed: 1 });
     expect(drawn.filter((each) => allocatingNodes(each) > 1).length).toBeGreaterThan(5);

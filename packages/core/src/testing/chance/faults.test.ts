@@ -3,14 +3,14 @@ import { checkFaults, diskFaults, faultNames, isSpecial, mixFaults } from './fau
 import { Random } from './random.ts';
 
 describe('fault rates', () => {
-  it('are drawn within their bounds, and omit special faults by default', () => {
+  it('are drawn within their bounds, and by default omit the faults that the protocol is not meant to survive', () => {
     for (let seed = 0; seed < 200; seed += 1) {
       const mixed = checkFaults(mixFaults(new Random(seed)));
       expect(faultNames.filter((name) => isSpecial(name) && mixed[name] !== undefined)).toEqual([]);
     }
   });
 
-  it('stay the same when disk faults are drawn as well', () => {
+  it('that a seed draws do not change when disk faults are drawn as well', () => {
     let drawn = 0;
     for (let seed = 0; seed < 200; seed += 1) {
       const mixed = checkFaults(mixFaults(new Random(seed), diskFaults));

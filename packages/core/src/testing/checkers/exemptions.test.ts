@@ -46,7 +46,7 @@ describe.each([
   ['S3', ownedOnce],
   ['S8', grantedByOwner],
 ] as const)(
-  'checker %s, when a write gains space of a member that a force-forget named,',
+  'the ownership checker %s, when a node takes over the space of a member that a force-forget named,',
   (_, create) => {
     it.each([
       ['accepts it if the member is off and barred', true, true],
@@ -75,7 +75,7 @@ it.each([
   { isSealed: true, share: 0.9, isEarly: true },
   { isSealed: false, share: 1, isEarly: true },
 ])(
-  'checker S1 times a hold-down that a census passes on from the earlier seal, if there is one: %o',
+  "the duplicate checker (S1) counts a hold-down from the owner's seal, if any, and not from a later census: %o",
   ({ isSealed, share, isEarly }) => {
     const { cluster, one, other } = stage(2);
     const holdDownMs = one.state?.tuning.forgetRestMs ?? 0;
@@ -111,7 +111,7 @@ it.each([
   { now: false, pinners: ['forgotten'], isReported: true },
   { now: false, pinners: ['forgotten', 'heir'], isReported: true },
 ] as const)(
-  'S1 reports a duplicate after the hold-down only while the forgotten node pins the block: %o',
+  'the duplicate checker (S1) reports a duplicate after the hold-down only if the forgotten node pins the block: %o',
   ({ now, pinners, isReported }) => {
     const { cluster, one: heir, other: forgotten } = stage(2);
     const { pool, prefix } = openBlock(forgotten);
@@ -137,7 +137,7 @@ it.each([
   { now: false, named: 'other', isEarly: true },
   { now: true, named: 'one', isEarly: true },
 ] as const)(
-  'a repeated force-forget ends a hold-down only with --now for that member: %o',
+  'a repeated force-forget may end a hold-down early only with --now for the former owner: %o',
   ({ now, named, isEarly }) => {
     const staged = stage(2);
     const { cluster, one, other } = staged;
@@ -188,7 +188,7 @@ it.each([
   },
 );
 
-it('S19 reports a block that stays closed only while its node has a quorum', () => {
+it('the handover checker (S19) reports a block that stays closed only while its node has a quorum', () => {
   const { cluster, one } = stage(3);
   for (const block of one.state?.blocks.values() ?? []) Object.assign(block, { phase: 'lent' });
   expect(safeHandover().settled?.(cluster)).toContain('still lent on n0');
@@ -196,7 +196,7 @@ it('S19 reports a block that stays closed only while its node has a quorum', () 
   expect(safeHandover().settled?.(cluster)).toBe(undefined);
 });
 
-it('S10 skips a cut-off node only once it is forgotten, and no other node', () => {
+it('the fence checker (S10) excuses a cut-off node only once it is forgotten, and excuses no other node', () => {
   const { cluster, one, other } = stage(5);
   new OldAllocator(cluster, true).isGuarded = true;
   const judge = (node: Machine): string | undefined => noFencedAllocation().claimed?.(node, 2);
@@ -214,7 +214,7 @@ it('S10 skips a cut-off node only once it is forgotten, and no other node', () =
 it.each([
   ['excuses an unacknowledged grant behind', 0, undefined],
   ['reports an unacknowledged grant ahead of', 1, expect.stringContaining('acknowledge grant 1')],
-])('checker L1 %s a grant of disputed space', (_, tainted, verdict) => {
+])('the convergence checker (L1) %s a grant of disputed space', (_, tainted, verdict) => {
   const { cluster, one, other } = stage(2);
   const outbox = [0, 1].map((block) => {
     const body = { pool: cluster.space.poolOf(block), prefix: cluster.space.prefixOf(block) };
@@ -241,7 +241,7 @@ it.each([
   { fenced: 'all', isReported: false },
   { fenced: 'one address', isReported: true },
 ])(
-  'checker L2 excuses a waiting node only if its whole reserve is fenced: $fenced fenced',
+  'the space request checker (L2) excuses an unserved request only if all reserve is fenced: $fenced fenced',
   ({ fenced, isReported }) => {
     const { cluster, one } = stage(2);
     const pool = one.state?.pools.get('default') ?? { prefix: '' };
@@ -270,7 +270,7 @@ it.each([
   ],
   ['reports closed offline blocks if the wall clock was right at the start', {}, 101, false],
   ['reports closed pinned blocks', { earliestStartMs: 900, stored: { pinned: [{}] } }, 101, false],
-])('L7, with a fast monotonic clock, %s', (_title, offline, gainMs, isExcused) => {
+])('the offline block checker (L7), on a node with a fast monotonic clock, %s', (_title, offline, gainMs, isExcused) => {
   const node = { cluster: { excused: new Map() }, state: { offline } } as unknown as Machine;
   expect(isMisledByFastClock(node, 1_000, gainMs)).toBe(isExcused);
 });
@@ -284,7 +284,7 @@ it.each([
   ['skips a force-forgotten node that is ahead', true, 'other', false],
   ['reports a force-forgotten node that is behind', true, 'one', true],
   ['reports a member that is ahead', false, 'other', true],
-] as const)('L1 %s by a checkpoint', (_, isForgotten, ahead, isReported) => {
+] as const)('the convergence checker (L1) %s by a checkpoint', (_, isForgotten, ahead, isReported) => {
   const { cluster, one, other } = stage(2);
   if (isForgotten) {
     destroyMachines(cluster, [other]);
@@ -300,7 +300,7 @@ it.each([
 it.each([
   ['skips a force-forgotten member', true, undefined],
   ['reports a remaining member', false, expect.stringContaining('holds 10.96.0.0/26')],
-])('L1 %s with space of a pool that the view lacks', (_, isForgotten, verdict) => {
+])('the convergence checker (L1) %s with space of a pool that the view lacks', (_, isForgotten, verdict) => {
   const spare = { name: 'more', prefix: '10.96.0.0/24', blockLength: 26, subnet: 'pool' } as const;
   const cluster = settledCluster(2, 7, spare);
   const [one, other] = cluster.nodes as [SimNode, SimNode];
@@ -321,7 +321,7 @@ it.each([
     true,
     expect.stringContaining('took old'),
   ],
-])('S17 %s', (_, isShared, verdict) => {
+])('the checkpoint checker (S17) %s', (_, isShared, verdict) => {
   const { cluster, one, other } = stage(2);
   const checker = noCheckpointFork();
   const take = (node: SimNode, id: string) =>
@@ -333,7 +333,7 @@ it.each([
   expect(take(one, 'new')).toEqual(verdict);
 });
 
-describe('L8, when a container waits and another member has reserve,', () => {
+describe('the starvation checker (L8), when a container waits and another member has reserve,', () => {
   it.each([
     [
       'excuses the wait if the reserve is kept for a sticky name and a block is in cooldown',

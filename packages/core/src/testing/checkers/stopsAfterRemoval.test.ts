@@ -44,7 +44,7 @@ function ownAddress({ cluster: { space }, disk }: SimNode): number {
 }
 
 describe('when a running member is forgotten, the duplicate checker', () => {
-  it('excuses an address that it allocates before it can know', () => {
+  it('excuses an address that the member allocates before it can know that it was forgotten', () => {
     const { cluster, victim, heir } = forgottenByMistake();
     const address = ownAddress(victim);
     cluster.claimed(victim, address);
@@ -78,7 +78,7 @@ describe('when a running member is forgotten, the duplicate checker', () => {
     },
   );
 
-  it('reports any address that it allocates once it knows, even an unused one', () => {
+  it('reports any address that the member allocates once it knows that it was forgotten, even an unused one', () => {
     const { cluster, victim } = forgottenByMistake();
     cluster.links.mendAll();
     cluster.runUntil(cluster.nowMs + 5 * minute);
@@ -90,7 +90,7 @@ describe('when a running member is forgotten, the duplicate checker', () => {
     });
   });
 
-  it('reports an allocation after it knows, even while its agent is down', () => {
+  it('reports an allocation after the member knows that it was forgotten, even while its agent is down', () => {
     const { cluster, victim } = forgottenByMistake();
     cluster.links.mendAll();
     cluster.runUntil(cluster.nowMs + 5 * minute);
@@ -99,7 +99,7 @@ describe('when a running member is forgotten, the duplicate checker', () => {
     expect(cluster.violation?.invariant).toBe('S1');
   });
 
-  it('reports a third node that has the same address', () => {
+  it('reports a third node that has the same address as the member and its heir', () => {
     const { cluster, victim, heir } = forgottenByMistake();
     const address = ownAddress(victim);
     cluster.claimed(victim, address);

@@ -10,7 +10,7 @@ const events = [
 
 describe('the arguments of simulator events', () => {
   it.each(events)(
-    'in the list "%s", %s draws them within its documented bounds',
+    'in the list "%s", are drawn by the event %s within its documented bounds',
     (_, __, { args = [], draw }) => {
       const random = new Random(1);
       const most = args.map(() => 0);

@@ -15,7 +15,7 @@ function guardedByOthers(): { readonly cluster: Cluster; readonly nodes: readonl
 }
 
 describe('among five machines, the simulator', () => {
-  it('may destroy any one, but no second while the first is still a guardian', () => {
+  it('may destroy any one machine, but not a second while the first is still a guardian', () => {
     const { cluster, nodes } = guardedByOthers();
     const [first, ...others] = nodes as [SimNode, ...SimNode[]];
     expect(nodes.filter((node) => !canLose(cluster, node))).toEqual([]);
@@ -23,7 +23,7 @@ describe('among five machines, the simulator', () => {
     expect(others.filter((node) => canLose(cluster, node))).toEqual([]);
   });
 
-  it('may roll back one repeatedly, but no second', () => {
+  it('may roll back one machine repeatedly, but not a second machine', () => {
     const { cluster, nodes } = guardedByOthers();
     const [first, second] = nodes as [SimNode, SimNode];
     expect(allowGoBack(cluster, first, 1)).toBe(true);

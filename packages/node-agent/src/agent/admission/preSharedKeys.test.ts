@@ -81,7 +81,7 @@ describe('a key rotation whose operator has since been revoked', () => {
     expect(honest.keys.keys).not.toContainEqual(known);
   });
 
-  it('counts as known to a member that sends the same keys, despite the revoked signer', () => {
+  it('is known to have reached a member once that member sends the same keys, despite the revoked signer', () => {
     const [thief, one, two] = [node(other), node(), node()];
     must(thief.keys.rotate(false));
     for (const { keys } of [one, two]) meet(thief.keys, keys);
@@ -108,7 +108,7 @@ describe('a key rotation whose operator has since been revoked', () => {
 describe('the pre-shared key in a token that an existing member receives', () => {
   const given = new Uint8Array(32).fill(7);
 
-  it("is kept beside the member's keys until a peer confirms those, because the token may be older", () => {
+  it("is kept beside the member's own keys until a peer confirms them, because the token may be older", () => {
     const [one, two] = [node(), node()];
     must(one.keys.rotate(false));
     meet(one.keys, two.keys);

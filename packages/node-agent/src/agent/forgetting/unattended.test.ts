@@ -141,7 +141,7 @@ test('in a partition, any number of operators forget at most a tenth of the memb
   expect(fleet.forgotten).toHaveLength(2);
 });
 
-test('joins raise the hourly limit on forgets to at most a quarter of the members', () => {
+test('members that join meanwhile raise the hourly limit on automatic forgets, up to a quarter of the members', () => {
   const fleet = new Fleet(30);
   fleet.stop(14);
   fleet.run(50 * minute);
@@ -179,14 +179,14 @@ test('a revoked member is not forgotten', () => {
   expect(fleet.ordered).toEqual([]);
 });
 
-test('a large cluster is dialed a few members at a time', () => {
+test('among 1,000 members, automatic forgetting finds all that are off, and dials at most 32 at a time', () => {
   const fleet = new Fleet(1000, { afterMs: 20 * minute, direct: 8 });
   const stopped = fleet.stop(20);
   fleet.run(40 * minute);
   expect([fleet.forgotten.sort(), fleet.mostDials]).toEqual([stopped, 32]);
 });
 
-test('the countdown ends when the member is ordered to be forgotten', () => {
+test('the displayed forget countdown reaches zero exactly when the forget is ordered', () => {
   const [forgetAfterMs, elapsedMs] = [hour, observationIntervalMs(hour)];
   const running = ['b', 'c'].map((member) => ({
     member,

@@ -159,7 +159,7 @@ it("a token has the node's listening addresses and the requested lifetime", () =
   });
 });
 
-it('the map has the pools that were asked for', () => {
+it("the agent's map lists all pools by default, and none for an unknown pool name", () => {
   expect(agent.map().pools).toMatchObject([
     { name: 'default', shares: [{ name: 'alder', share: 1 }] },
   ]);

@@ -58,7 +58,7 @@ async function listAll(view: ClusterViewMethods, cursor?: string): Promise<Addre
   return { addresses: [...page.addresses, ...addresses], missing: [...page.missing, ...missing] };
 }
 
-test('lists both pages of 40 members, and marks addresses that a member does not own', async () => {
+test("the cluster's address list reads two pages from each of 40 members, and marks addresses that they do not own", async () => {
   const view = viewOf(40, ({ after }) => ({ rows: [row], ...(!after && { next: row.address }) }));
   const { addresses, missing } = await listAll(view);
   expect([addresses.length, missing]).toEqual([80, []]);
@@ -92,7 +92,7 @@ test("the cluster's address list says which peers each member cannot reach, unle
   expect((await listAll(viewOf(1, () => ({ rows: [] })))).reachability).toEqual([own]);
 });
 
-test('pool totals count no more than a member owns, and reuse replies in a large cluster', async () => {
+test("pool totals cap a member's reported counts at what it owns, and reuse cached replies in a large cluster", async () => {
   let asked = 0;
   const zeros = { kept: '0', cooldown: '0', heldDown: '0', withheld: '0', disallowed: '0' };
   const view = viewOf(100, () => {
@@ -104,7 +104,7 @@ test('pool totals count no more than a member owns, and reuse replies in a large
   expect(asked).toBe(100);
 });
 
-test('refuses a malformed cursor or question', async () => {
+test("the cluster's address list refuses a malformed cursor, and a node ignores a malformed query", async () => {
   expect(await viewOf(1, () => null).listClusterAddresses({ cursor: 'x' })).toMatchObject({
     error: { code: 'bad-option' },
   });

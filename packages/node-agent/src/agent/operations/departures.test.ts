@@ -121,7 +121,7 @@ describe('a forget', () => {
     expect(forget(parts, 'Kb', false)).toMatchObject({ value: { state: 'running' } });
   });
 
-  it('is refused while a live member is unknown', () => {
+  it('is refused while this node is aware of a running member that it does not know yet', () => {
     const { parts, told } = node();
     parts.reports.unknownMembers = () => ['Knew'];
     expect(forget(parts, 'birch', false)).toMatchObject({ error: { code: 'refused' } });

@@ -35,7 +35,7 @@ function refusal(
   return made.ok ? '' : made.error.message;
 }
 
-it('a member that may not create a token names those that may, except departed ones', () => {
+it('createToken on a member without the right to invite names the hosts that have it, except departed ones', () => {
   expect(refusal({}, false)).toMatch(/Create the token on alder, or specify an authority key/);
   expect(refusal({}, false, [founder.member])).toMatch(/No remaining host may do so: .* `member`/);
 });

@@ -8,7 +8,7 @@ it.each([
   ['an earlier', 4000, ['Kb']],
   ['the same', 5000, ['Kb', 'Kc']],
   ['a later', 6000, ['Kc']],
-])('a token of %s second (%i ms) leaves the members %j named', (_, madeAtMs, named) => {
+])('merging a token made in %s second (%i ms) with the stored one leaves the contacts %j', (_, madeAtMs, named) => {
   const stored = { dial: ['/p2p/Kb'], named: ['Kb'], madeAtMs: 5000, expiresAtMs: 9000 };
   const store = { note: () => ok(JSON.stringify(stored)) } as unknown as Store;
   const invitation = { madeAtMs, expiresAtMs: 9000 };

@@ -10,7 +10,7 @@ function cached(capacity?: number) {
   return { checks, ...withRecentSignatures({ signer: own, verify: checks }, capacity) };
 }
 
-it("verifies a peer's signature once, and this node's own never", () => {
+it("the signature cache verifies a peer's signature only once, and never verifies this node's own", () => {
   const { signer, verify, checks } = cached();
   expect(verify(own.member, bytes, signer.sign(bytes))).toBe(true);
   expect(checks).not.toHaveBeenCalled();

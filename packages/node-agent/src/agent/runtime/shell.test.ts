@@ -67,7 +67,7 @@ describe('the shell', () => {
     return () => vi.useRealTimers();
   });
 
-  it('takes further inputs before it reports a slowly stored vote', () => {
+  it('processes further inputs before it tells the reducer that a slow write has stored a vote', () => {
     const persistAcceptor = () => ok(void vi.advanceTimersByTime(500));
     const { shell, given } = shellWith([{ type: 'persistAcceptor', record: kept }], {
       persistAcceptor,
@@ -78,7 +78,7 @@ describe('the shell', () => {
     expect(given.map(({ type }) => type)).toEqual(['tick', 'connected', 'acceptorPersisted']);
   });
 
-  it("counts a step as routine if it only handles an owner's write to its own register", () => {
+  it("reports its work as routine if it only handled another member's write to that member's own register", () => {
     const reports: boolean[] = [];
     const { shell } = shellWith([], { idle: (isRoutine) => reports.push(isRoutine) });
     const message = { type: 'register', ask: { type: 'accept', owner: 'x' } };
@@ -87,7 +87,7 @@ describe('the shell', () => {
     expect(reports).toEqual([false, true, false, false]);
   });
 
-  it('counts gossip as routine only if a large cluster merely stores it', () => {
+  it('reports gossip as routine work only in a large cluster, and only if it merely stored the update', () => {
     const idle = vi.fn();
     const { shell } = shellWith([], { idle });
     const isRoutine = (...effects: Effect[]): unknown => {

@@ -54,17 +54,17 @@ it.each([
   [170, []],
   [190, ['B']],
   [-3_600, ['B']],
-])('with a handshake %i s ago, recreates the peers %j', async (seconds, expired) => {
+])("if a WireGuard peer's last handshake was %i s ago, the agent recreates the peers %j", async (seconds, expired) => {
   setHandshake(Date.now() - seconds * 1_000);
   expect(await sessions.inputs()).toMatchObject({ expired });
 });
 
-it('a host that may be a copy keeps the peers that it had at its start, until it is proven to be one', async () => {
+it('a suspected clone keeps the WireGuard peers that it had at its start, until it is proven to be a clone', async () => {
   expect(await sessions.inputs('possible')).toMatchObject({ isSilenced: false });
   expect(await sessions.inputs('proven')).toMatchObject({ isSilenced: true });
 });
 
-it('a host that may be a copy adds no first peer until it is confirmed', async () => {
+it('a suspected clone that starts without WireGuard peers adds none until it is confirmed', async () => {
   kernel.outputs.delete('wg show');
   expect(await sessions.inputs('possible')).toMatchObject({ isSilenced: true });
   expect(await sessions.inputs()).toMatchObject({ isSilenced: false });

@@ -64,7 +64,7 @@ describe('init', () => {
     expect(must(openState(stateDir)).key.member).toBe(first.member);
   });
 
-  it('shares the pools with founders whose keys were prepared, and keeps the rest', () => {
+  it('gives other founders the prefixes listed for them, and this node the rest of the pool', () => {
     const friend = must(prepareKey(join(home, 'b'))).member;
     const founders = [
       { member: friend, prefixes: [{ pool: 'default', prefix: '10.244.64.0/18' }] },
@@ -111,7 +111,7 @@ describe('init', () => {
     expect(existsSync(stateDir)).toBe(false);
   });
 
-  it('uses the prepared key, after which no other can be prepared', () => {
+  it('uses the key that prepareKey created, after which prepareKey is refused', () => {
     const stateDir = join(home, 'a');
     const { member } = must(prepareKey(stateDir));
     expect(must(prepareKey(stateDir)).member).toBe(member);

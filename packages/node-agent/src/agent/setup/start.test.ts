@@ -111,7 +111,7 @@ describe('a start', () => {
     expect(buildStartInput(parts)).toMatchObject({ value: { nonces: ['n1', nonce] } });
   });
 
-  it('assumes that no other member is left only if the option alone is set', () => {
+  it('assumes that no other member is left only if the option `alone` is set', () => {
     expect(buildStartInput(node().parts)).not.toHaveProperty('value.isAlone');
     expect(buildStartInput(node({ alone: true }).parts)).toHaveProperty('value.isAlone', true);
   });

@@ -2,7 +2,7 @@ import { encode } from 'cborg';
 import { expect, it } from 'vitest';
 import { encodeAlarms, readAlarms } from './nodes.ts';
 
-it('many long alarms fit one frame, and no code is lost', () => {
+it('500 long alarms are encoded within one frame, without losing an alarm of another code', () => {
   const many = Array.from({ length: 500 }, () => ({ code: 'wiped', message: '€'.repeat(5000) }));
   const bytes = encodeAlarms([...many, { code: 'clone', message: 'stop the copy' }]);
   expect(bytes.length).toBeLessThan(64 * 1024);

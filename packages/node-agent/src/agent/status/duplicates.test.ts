@@ -55,7 +55,7 @@ it('the duplicate alarm lasts until the container is gone', () => {
   expect(hostConflictAlarms(parts)).toEqual([]);
 });
 
-it('a durable address may be on the host of a member', () => {
+it("a member's host that has a durable address raises no duplicate alarm", () => {
   const { parts, world } = node({ Kb: '192.0.2.3' });
   world.durable = true;
   expect(hostConflictAlarms(parts)).toEqual([]);

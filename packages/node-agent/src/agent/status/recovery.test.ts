@@ -10,7 +10,7 @@ test.each([
   ['a name that a shell would run', 'x; reboot', 'Kb'],
   ['a name that looks like a flag', '--now', 'Kb'],
   ['no name', '', 'Kb'],
-])('a recovery command identifies a member with %s', (_, name, expected) => {
+])("a recovery command uses a member's name only if it is unique and safe, and otherwise its id: %s", (_, name, expected) => {
   const members = new Map([
     ['Ka', { name: 'alder' }],
     ['Kb', { name }],
@@ -40,7 +40,7 @@ test('a recovery plan forgets no member that still answers', () => {
 });
 
 test.each(['rejoin', 'replace', 'synchronize', 'check-others'] as const)(
-  'the step %s uses only up and down on a host of up',
+  'on a host that was set up with up, the recovery step %s advises up, and not join, rejoin or init',
   (action) => {
     const context = { nameOf: String, isOperator: true, holdDownMs: 1, hasUp: true };
     const { summary, commands } = recoveryStep({ action, members: ['birch'] }, context);

@@ -108,7 +108,7 @@ describe('the status of a node', () => {
     ]);
   });
 
-  it('lists its pools without holdings before it has a block', () => {
+  it('lists each pool with no holdings and no free addresses while the node is still joining', () => {
     const status = statusOf(node());
     expect(status).toMatchObject({ member: 'Ka', name: 'alder', state: 'joining', alarms: [] });
     expect(status.pools).toEqual([
@@ -284,7 +284,7 @@ describe('the readiness report for plugins', () => {
       return readinessOf(parts, { ...status, state: 'joining', waiting: entries });
     }
 
-    it('names the missing host, and no removal while the plan has none', () => {
+    it('names the unreachable host, and suggests no forget while the recovery plan has none', () => {
       const { reasons, pools } = told(
         waiting('start', 'offline-expired', { time: 'noon' }),
         start,
@@ -308,7 +308,7 @@ describe('the readiness report for plugins', () => {
       expect(pools.six?.reason).toMatch(/^this host cannot reach h1\. Start h1\./);
     });
 
-    it('suggests no forget for several hosts, and keeps other causes', () => {
+    it('names several unreachable hosts without suggesting a forget, and keeps unrelated reasons', () => {
       const clock = waiting('start', 'offline-clock', { time: 'noon' });
       expect(told(clock, start, failed('Kb'), failed('Kc')).reasons).toEqual([
         expect.stringMatching(/h1 \(192.0.2.1\), h3\. Start them.*`hedgerow doctor`$/),
@@ -316,7 +316,7 @@ describe('the readiness report for plugins', () => {
       ]);
     });
 
-    it('blames no host that answers, or that this node does not need', () => {
+    it('suggests no forget for a host that answers, or that this node does not need', () => {
       expect(told(start, failed('Kb', 'wrong-key')).reasons.join()).not.toContain('forget');
       expect(told(failed('Kb')).reasons.join()).not.toContain('forget');
     });
@@ -331,7 +331,7 @@ describe('the readiness report for plugins', () => {
     expect(readinessOf(node(), { ...status, state: 'isolated' }).ready).toBe(true);
   });
 
-  it('gives the alarm as the reason for each pool in quarantine', () => {
+  it("gives the alarm as each pool's reason while the node is in quarantine", () => {
     const alarms = [{ code: 'clone', message: 'a copy runs' } as const];
     const told = (state: 'quarantined' | 'ready') =>
       readinessOf(node({ quarantined: true }), { ...status, state, alarms, waiting: [space] });

@@ -18,7 +18,7 @@ it.each([
   [{ ...sticky, blockLength: 28 }, launcher, 'block=32,sticky=1d'],
   [{ ...single, prefix: 'fd00::/64', blockLength: 120 }, launcher, 'block=128,sticky=1d'],
   [sticky, `lab/virt-launcher-${'a'.repeat(44)}x7k2p`, 'shorter name'],
-])('names the remedy for a VM that cannot migrate safely (%#)', (pool, pod, remedy) => {
+])('the warning about a VM that cannot migrate safely names the remedy (%#)', (pool, pod, remedy) => {
   const [warning, ...others] = vmWarnings([pool], [claim(pod), claim(pod, 'net2')]).map(
     warningText,
   );

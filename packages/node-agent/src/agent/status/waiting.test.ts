@@ -27,7 +27,7 @@ it('status reports no failed connection once all other members have left', () =>
   expect(waitingForDials([dial('birch', 'unreachable')], true)).toEqual([]);
 });
 
-it('blames the network for a missing guardian only after a dial has failed', () => {
+it('status shows a missing guardian as still connecting until a dial has failed', () => {
   const missing = waiting('guardians', 'unreachable', { members: ['birch'] });
   const failed = dial('birch', 'no-answer');
   const first = { ...failed, failures: 0, refusal: undefined };

@@ -21,7 +21,7 @@ test.each([1, 2, 3, 4, 5])(
 test.each([
   { known: ['birch'], codes: [] },
   { known: ['alder', 'birch'], codes: ['no-operator'] },
-])('a lack of operators is reported only after synchronizing: $known', ({ known, codes }) => {
+])('status warns that the cluster has no operator only once the node knows the founder: knows $known', ({ known, codes }) => {
   const no = (): boolean => false;
   const admissions = {
     authorities: { current: ['Kx', 'Ky', 'Kz'] },
@@ -38,7 +38,7 @@ test.each([
   expect(warnings.map(({ code }) => code)).toEqual(codes);
 });
 
-test('a member that waits for confirm-disk is named once, with or without a quorum', () => {
+test('status names a member that waits for confirm-disk in a warning, unless the quorum message already does', () => {
   const present = new Map([2, 3].map((at) => [`K${at}`, { name: `h${at}` }]));
   const peers = new Map([['K3', { awaitsOperator: true }]]);
   const parts = { env: { replica: { present } }, shell: { state: { peers } } } as unknown as Parts;

@@ -153,7 +153,7 @@ const releases = [
 ] as const;
 
 it.each(releases)(
-  'a stopped copy on a host of %s keeps its clients until it is removed',
+  'DNS does not switch to a second copy of a database until the stopped first one is removed (hosts of %s)',
   (_, age) => {
     const { birch, cedar, change } = withLeftover(age);
     expect(cedar.said).toMatch(
@@ -172,7 +172,7 @@ it.each(releases)(
 );
 
 it.each(releases)(
-  'a copy on a host of %s keeps its clients through reboots of all hosts',
+  'DNS keeps serving the same one of two database copies through reboots of all hosts (hosts of %s)',
   (_, age) => {
     const { hosts, birch, cedar, change, settle } = withLeftover(age);
     change(birch, { link: 'down' });
@@ -194,7 +194,7 @@ it.each(releases)(
 it.each([
   ['this release', { isOld: false }, []],
   ['0.5.0', { isOld: true }, ['alder']],
-])('only a host that reports its copies waits for Docker without a limit: %s', (_, age, served) => {
+])('DNS waits without a limit for Docker to start a database copy, unless its host is too old to report copies: %s', (_, age, served) => {
   const { birch, cedar, change, settle } = withLeftover(age);
   change(birch, { link: 'down' });
   change(birch, { link: 'up', database: 'booting' });
@@ -202,7 +202,7 @@ it.each([
   expect(cedar.served).toEqual(served);
 });
 
-it('a host that joins while a copy is stopped does not guess that the other is right', () => {
+it('a host that joins while the served copy of a database is stopped does not serve the other copy', () => {
   const { hosts, birch, change, settle } = withLeftover();
   change(birch, { database: 'stopped' });
   const dogwood = new Host('dogwood');
@@ -213,7 +213,7 @@ it('a host that joins while a copy is stopped does not guess that the other is r
   expect([...dogwood.history]).toEqual(['birch']);
 });
 
-it('a stopped leftover neither disturbs a redeployment nor gets the clients when it starts again', () => {
+it('DNS serves a redeployed database despite a stopped leftover copy, and does not switch when that copy starts', () => {
   const { alder, birch, cedar, change } = withLeftover();
   change(alder, { database: 'stopped' });
   expect(cedar).toMatchObject({ served: ['birch'], said: '' });
@@ -225,7 +225,7 @@ it('a stopped leftover neither disturbs a redeployment nor gets the clients when
   expect([...cedar.history]).toEqual(['birch']);
 });
 
-it('the clients move when the host of their copy is forgotten', () => {
+it('DNS switches to the other copy of a database when the host of the served copy is forgotten', () => {
   const { hosts, birch, cedar, change, settle } = withLeftover();
   change(birch, { link: 'down' });
   hosts.splice(hosts.indexOf(birch), 1);
@@ -233,7 +233,7 @@ it('the clients move when the host of their copy is forgotten', () => {
   expect(cedar).toMatchObject({ served: ['alder'], said: '' });
 });
 
-it('the name follows a move once the leftover of an earlier common run is removed', () => {
+it('DNS follows a database to a host on which a leftover copy once ran, after that copy was removed', () => {
   const { hosts, alder, birch, change } = withLeftover();
   change(alder, { database: 'removed' });
   change(birch, { database: 'stopped' });
@@ -241,7 +241,7 @@ it('the name follows a move once the leftover of an earlier common run is remove
   for (const host of hosts) expect(host).toMatchObject({ served: ['alder'], said: '' });
 });
 
-it('the name follows a copy that replaces one whose host is off but still seems reachable', () => {
+it("DNS switches to a new copy of a database that started while the old copy's host was off but seemed reachable", () => {
   const { hosts, alder, birch, cedar, change } = createCluster();
   change(birch, { link: 'silent' });
   change(alder, { database: 'running' });
@@ -252,7 +252,7 @@ it('the name follows a copy that replaces one whose host is off but still seems 
   for (const host of hosts) expect(host).toMatchObject({ served: ['alder'], said: '' });
 });
 
-it('the name follows a move that a host missed while its agent was down', () => {
+it("DNS follows a database that moved to another host while this host's agent was down", () => {
   const { alder, birch, cedar, change } = createCluster();
   change(cedar, { link: 'down' });
   change(birch, { database: 'stopped' });
@@ -262,7 +262,7 @@ it('the name follows a move that a host missed while its agent was down', () => 
   expect(cedar).toMatchObject({ served: ['alder'], said: '' });
 });
 
-it('all copies are served once they are declared as replicas', () => {
+it('DNS serves all copies of a database once they are declared as replicas', () => {
   const { hosts, alder, birch, change } = withLeftover();
   for (const host of [alder, birch]) change(host, { database: 'replica' });
   for (const host of hosts) expect(host).toMatchObject({ served: ['alder', 'birch'], said: '' });

@@ -46,7 +46,7 @@ async function alderWith(reply: unknown, claims: readonly NameClaim[] = []) {
   return { exchange, birch, owners, served };
 }
 
-it('serves only addresses that the sender owns at present', async () => {
+it("DNS serves a member's name only with the addresses that the member owns at present", async () => {
   const { exchange, owners, served } = await alderWith([
     ['db', ['10.0.0.1', '10.0.1.1', 'fd00::1', '10.0.2.1']],
   ]);
@@ -56,14 +56,14 @@ it('serves only addresses that the sender owns at present', async () => {
   expect(served()).toEqual(['db,fd00::1', 'db,10.0.2.1']);
 });
 
-it('exchanges both lists again after a question without a reply', async () => {
+it("after a name query gets no reply, a node fetches the member's names again and notifies it of its own", async () => {
   const { birch, served } = await alderWith(undefined);
   birch.reply = [db];
   await expect.poll(() => served(), { timeout: 30_000 }).toEqual(['db,10.0.1.1']);
   expect(birch.questions).toContain('changed');
 }, 60_000);
 
-it('omits names that are not plain labels', async () => {
+it("a node ignores a member's DNS names that are not plain labels", async () => {
   const names = [
     'a\n',
     'a\n10.0.0.1 b',
@@ -84,7 +84,7 @@ it.each([
   ['no', undefined],
   ['a malformed', [[1, 2]]],
   ['an oversized', Array(2001).fill(db)],
-])('keeps the stored names after %s reply', async (_, reply) => {
+])("a node keeps serving a member's stored DNS names after %s reply", async (_, reply) => {
   expect((await alderWith(reply)).served()).toEqual(['stored,10.0.1.1']);
 });
 
@@ -135,7 +135,7 @@ it('nodes exchange Compose projects with their names, and accept a 0.3.0 reply w
   expect(answer).toEqual(json({ names: [db], projects, copies: [], claims: [] }));
 });
 
-it('omits a reported copy whose container name would change a printed command', async () => {
+it('a node ignores a reported copy of a service whose container name is unsafe in a shell command', async () => {
   const copy = { name: 'db', project: 'shop', member: 'birch', container: 'Shop_db.1' };
   const copies = [copy, { ...copy, container: 'a; b' }, { ...copy, container: '--force' }];
   const { exchange } = await alderWith({ names: [], projects: [], copies });

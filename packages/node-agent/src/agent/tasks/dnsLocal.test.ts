@@ -46,13 +46,13 @@ it('a node warns if long DNS names exceed the size of a reply', () => {
   expect(warnings).toEqual(warned(`1500 names, but only ${list.size}`));
 });
 
-it('warns of an invalid name, and keeps the others', () => {
+it('a node warns of an invalid DNS name, and still publishes the valid ones', () => {
   const { list, warnings } = namesOf(['a..b', 'DB']);
   expect([...list.keys()]).toEqual(['db']);
   expect(warnings).toEqual(warned('"a..b" is not valid'));
 });
 
-it('counts a Docker container as stopped once its address of a pool is released', () => {
+it('DNS counts a Docker container as stopped once its pool address is released', () => {
   const root = mkdtempSync(`${tmpdir()}/names-`);
   onTestFinished(() => rmSync(root, { recursive: true }));
   const names = { 'm 10.0.0.2': ['web'], 'm 10.0.0.3': ['db'], 'm 172.18.0.2': ['private'] };
@@ -65,7 +65,7 @@ it('counts a Docker container as stopped once its address of a pool is released'
   expect(projects).toEqual([{ name: 'shop', addresses: ['10.0.0.2'], stopped: ['job', 'db'] }]);
 });
 
-it('publishes no name of a Docker container before the driver has told its project', () => {
+it('a node publishes no DNS name for a Docker container until the driver has reported its Compose project', () => {
   const starting = { ...row, network: 'docker', container: '02-00-00-00-00-01', pod: 'shop_db' };
   const { list, projects } = localNames(place, [starting], () => true);
   expect([...list.keys()]).toEqual([]);

@@ -79,12 +79,12 @@ function createHost(containers: readonly DockerContainer[] = [], startMs = 1, se
   };
 }
 
-it('serves all replicas of one project', () => {
+it('DNS serves the addresses of all replicas of a service in one Compose project', () => {
   const seen = createHost()(shop, runs('shop', '10.0.1.1'));
   expect(seen).toMatchObject({ db: ['10.0.0.1', '10.0.1.1'], said: '' });
 });
 
-it('withholds a name of two projects until the second is removed, and names both', () => {
+it('DNS withholds a name that two Compose projects use until the second is removed, and its warning names both', () => {
   const look = createHost();
   look(shop, none);
   expect(look(shop, blog)).toMatchObject({
@@ -134,7 +134,7 @@ it.each([
   ['came second', [shop, none], claimTtlMs.least],
   ['had the name first', [none, blog], claimTtlMs.withClients],
 ] as const)(
-  'a new host with a different clock withholds a contested name as long as the others, for a project that %s',
+  'a new host with another clock withholds a contested name as long as its peers, after removal of a project that %s',
   (_, [alder, birch], lastsMs) => {
     const [old, joined] = [createHost(), createHost([], 1e12)];
     const clients = runs('blog', '10.0.1.2', 'web');
@@ -153,7 +153,7 @@ it.each([
   },
 );
 
-it('keeps a name for a host that stopped its containers and shut down, until it returns', () => {
+it('DNS gives no other project a name whose host stopped its containers and shut down, until that host returns', () => {
   const look = createHost();
   look(shop, none);
   look(none, blog);
@@ -222,7 +222,7 @@ it('a host sends contested name claims first, and none whose age is unknown', ()
   ]);
 });
 
-it('warns once for two projects, wherever their services run, and names the risk in Docker', () => {
+it('two projects that share service names across hosts get one warning, which says that Docker may mix them up', () => {
   const both = (one: MemberNames, other: MemberNames): MemberNames => ({
     records: [...one.records, ...other.records],
     projects: [...(one.projects ?? []), ...(other.projects ?? [])],
@@ -280,7 +280,7 @@ const blogApp = container('blog-app', { blog: '172.19.0.3', hedgerow: '10.0.0.4'
 it.each([
   ['runs', wikiDb],
   ['is stopped', container('wiki-db', { wiki: '' })],
-])('warns of a plain name of two projects while the private container %s', (_, db) => {
+])('a host warns that plain "db" may lead to another project while the client\'s own private db %s', (_, db) => {
   expect(createHost([shopDb, db, wikiApp])(shop, none)).toMatchObject({
     said: expect.stringMatching(/^in wiki-app, "db" may lead to wiki-db or to shop-db[^\n]*$/),
     remedies: expect.stringContaining('"links: [db]" to the service app'),
@@ -289,7 +289,7 @@ it.each([
   expect(createHost([db, searching])(shop, none).said).toMatch(/wiki-app, "db" .* not to wiki-db/);
 });
 
-it('warns a client without a network of its own of a name that two other projects have', () => {
+it('a host warns once if clients without a private network can reach two other projects under one plain name', () => {
   const proxy = container('edge-proxy', { hedgerow: '10.0.0.9' });
   const second = container('edge-cron', { hedgerow: '10.0.0.8' });
   expect(createHost([second, proxy, wikiApp, blogApp])(none, none).said).toMatch(
@@ -314,7 +314,7 @@ it.each([
       container('wiki-init', { wiki: '' }, { dependsOn: ['app'] }),
     ],
   ],
-])('does not warn of a plain name that %s', (_, containers) => {
+])('a host gives no ambiguity warning for a plain container name that %s', (_, containers) => {
   expect(createHost(containers)(shop, none).said).toBe('');
 });
 
@@ -322,7 +322,7 @@ it.each([
   ['alder', '10.0.0.1'],
   ['birch', '10.0.1.1'],
   ['cedar', '10.0.0.1'],
-])('%s serves one copy of a stateful service, and warns once', (self, address) => {
+])('if two hosts run a stateful service, the host %s serves only one copy, and warns once', (self, address) => {
   // A host of 0.4.0 reports no volumes.
   for (const birch of [copy, runs('shop', '10.0.1.1')])
     expect(createHost([], 1, self)(original, birch)).toMatchObject({
@@ -367,7 +367,7 @@ it.each([
   ['bind', '/etc/nginx/nginx.conf', true, false],
   ['bind', '/tmp/docker.sock', true, false],
   ['tmpfs', '/data', true, false],
-])('a %s at %s with RW=%s holds state: %s', (Type, Destination, RW, expected) => {
+])('a %s mount at %s with RW=%s makes a container stateful: %s', (Type, Destination, RW, expected) => {
   const mounts = [{ Type, Destination, RW }];
   expect(isStateful({}, mounts)).toBe(expected);
   expect(isStateful({ 'hedgerow.replicas': 'true' }, mounts)).toBe(false);

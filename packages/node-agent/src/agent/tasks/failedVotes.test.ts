@@ -13,7 +13,7 @@ function watching() {
   return { task: watchFailedVotes(parts as never), emit, putNotes, reports };
 }
 
-it('keeps the alarm until the disk takes a write again, although no further vote comes', () => {
+it('the alarm for a vote that could not be stored lasts until the disk accepts a write, even without further votes', () => {
   const { task, putNotes, reports } = watching();
   putNotes.mockReturnValue(refuse('storage-full', 'the disk is full'));
   task.report('the disk is full');
@@ -24,7 +24,7 @@ it('keeps the alarm until the disk takes a write again, although no further vote
   expect([reports.failedVotes, vi.getTimerCount()]).toEqual([[], 0]);
 });
 
-it('raises one lasting alarm while votes keep failing on a disk that works', () => {
+it('votes that repeatedly cannot be stored on a working disk raise one lasting alarm', () => {
   const { task, emit, reports } = watching();
   for (let attempt = 0; attempt < 10; attempt += 1) {
     task.report('the row is refused');

@@ -70,7 +70,7 @@ it('containers get their previous addresses after reboots, in any order, even if
   expect((await startAll(names.toReversed())).toReversed()).toEqual(before);
 });
 
-it('opens blocks for unknown containers, rather than give them addresses from before the reboot', async () => {
+it("after a reboot, the agent opens more blocks for new containers rather than give them others' previous addresses", async () => {
   await found('10.244.0.0/16,block=27');
   const unknown = Array.from({ length: 40 }, () => undefined);
   const before = await startAll(unknown);

@@ -124,12 +124,12 @@ it('the hold-down probe skips an inherited durable address, but not its neighbou
   expect(await withOffset(6)).toEqual(['10.1.31.7']);
 });
 
-it('probes all of a small range in a very large prefix', async () => {
+it('the hold-down probe covers all of a small range in a very large prefix', async () => {
   const settings = { range: ['10.1.0.1-10.1.31.9'] };
   expect(await probed('10.0.0.0/15', settings, {}, settings)).toEqual(['10.1.31.7']);
 });
 
-it('probes addresses that have left the ranges of the pool', async () => {
+it("the hold-down probe covers addresses that were removed from the pool's ranges", async () => {
   expect(await probed('10.1.31.0/28', { range: ['10.1.0.1-10.1.0.9'] })).toEqual(['10.1.31.7']);
 });
 

@@ -50,7 +50,7 @@ afterEach(() => vi.useRealTimers());
 it.each([
   ['two containers', {}],
   ['two durable names', { durable: true }],
-])('reports %s, and spares the one on the owner', async (_, more) => {
+])("the duplicate check reports %s with one address, and advises keeping the one on the address's owner", async (_, more) => {
   const { task } = nodeBeside({ c: [held('web', more)], b: [held('db', more)] });
   const [keep, stop] = [
     { node: 'b', name: 'db' },
@@ -74,7 +74,7 @@ it.each<[string, Answers, Answers]>([
   });
 });
 
-it('asks no member of a healthy cluster, and a removed host without addresses only once', async () => {
+it('the periodic duplicate check queries no current member, and a removed host without addresses only once', async () => {
   vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval'] });
   const { task, query, telling } = nodeBeside({ b: [held('db')], c: [] }, 'c');
   const reported = new Promise((resolve) => telling.publishSoon.mockImplementation(resolve));

@@ -27,18 +27,18 @@ async function knownAfter(hosts: number, replies: readonly AddressPage[], name =
   return must(await known.list({ name })).lastKnown;
 }
 
-it('remembers the containers of a host that failed before any map was open', async () => {
+it('the map shows the last known containers of a host that failed before any viewer was connected', async () => {
   expect(await knownAfter(3, [reply(web), unreachable])).toEqual([web]);
 });
 
-it('drops a container that ended before its host failed', async () => {
+it("the map's last known containers omit one that ended before its host failed", async () => {
   expect(await knownAfter(3, [reply(web), reply()])).toEqual([]);
 });
 
-it('asks no host of a large cluster on its own', async () => {
+it('in a large cluster, the map does not poll hosts in the background for their containers', async () => {
   expect(await knownAfter(17, [reply(web)])).toEqual([]);
 });
 
-it('adds nothing to a search', async () => {
+it('a search by name returns no last known containers', async () => {
   expect(await knownAfter(3, [reply(web)], 'web')).toBeUndefined();
 });

@@ -19,7 +19,7 @@ async function serve(methods: Partial<AgentHandle>): Promise<ReturnType<typeof e
   return env;
 }
 
-test('export does not reword a name that looks like an option', async () => {
+test('export does not rewrite an option in backquotes to a flag inside a durable name', async () => {
   const out = 'name,address,pool\na`force`,10.8.0.2,vpn';
   const env = await serve({ exportDurable: async () => ok(`${out}\n`) });
   expect(await runCommand(['addr', 'export', '--format', 'csv'], env)).toMatchObject({

@@ -584,7 +584,7 @@ test.each([
   ['ACCEPT', '-s 192.0.2.9/32 -j DROP', 'no-answer'],
   ['DROP', '-p udp -m multiport --dports 53,4000:5000 -j ACCEPT', 'no-answer'],
   ['DROP', '-s 192.0.2.0/24 -j ACCEPT', 'no-answer'],
-])('explains a silent tunnel behind ufw with policy %s and %s', (policy, rule, cause) => {
+])('doctor blames ufw for an unanswered tunnel probe only if it blocks the port: policy %s, rule %s', (policy, rule, cause) => {
   const rules = `-P INPUT ${policy}\n-N ufw-user-input\n-A ufw-user-input ${rule}`;
   const findings = checks['routes']?.({
     ...well,
@@ -595,7 +595,7 @@ test.each([
   expect(findings).toMatchObject([{ cause }]);
 });
 
-test('up reports the warning about an unusable runtime', () => {
+test('the diagnosis at the end of up warns of a container runtime that cannot be used', () => {
   const runtime = {
     id: 'containerd',
     name: 'containerd',

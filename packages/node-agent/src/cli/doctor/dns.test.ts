@@ -47,7 +47,7 @@ it.each([
   },
 );
 
-it('reads name servers, also with a scope', () => {
+it('parseNameServers reads the servers of resolv.conf, including one with an interface scope', () => {
   const text = '# nameserver 192.0.2.9\nnameserver fe80::1%eth0\nnameserver\t192.0.2.1 # router\n';
   expect(parseNameServers(text)).toEqual(['fe80::1%eth0', '192.0.2.1']);
 });

@@ -8,7 +8,7 @@ const waitsFor = [
 ];
 const first = { generation: 0, entries: 1026, dueAt: 1027, isOverdue: false, waitsFor };
 
-it('names the members that the first checkpoint waits for, only once it is due', () => {
+it('status names the members whose upgrade the first checkpoint waits for, only once it is due', () => {
   const due = { ...first, entries: 1027 };
   for (const silent of [undefined, first, { ...due, waitsFor: [] }])
     expect(checkpointText(silent)).toEqual([]);

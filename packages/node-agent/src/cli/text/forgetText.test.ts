@@ -34,7 +34,7 @@ test('the forget prompt names the host, what happens to its addresses, and the r
   ]);
 });
 
-test('the forget prompt warns of a later boot also for a host with pinned blocks', () => {
+test('the forget prompt warns of duplicates if the host boots again, even if it has pinned blocks', () => {
   for (const text of [forgetPlanText(pinned, false), forceForgetPlanText([pinned], false, 'alder')])
     expect(text).toMatch(
       /oak would use after booting alone stay unused until you free them.*If oak still runs or boots again, two containers can get the same address/s,
@@ -44,7 +44,7 @@ test('the forget prompt warns of a later boot also for a host with pinned blocks
   );
 });
 
-test('a force-forget says that pins do not cover hosts that boot together', () => {
+test('the force-forget prompt warns that hosts which boot and reach each other can use more than their pinned blocks', () => {
   expect(forceForgetPlanText([pinned, { ...pinned, name: 'elm' }], false, 'alder')).toMatch(
     /If oak or elm still runs or boots again, two.*reach each other, they can use ANY/s,
   );

@@ -89,7 +89,7 @@ describe('the map', () => {
     expect(lines.join('\n')).toMatch(/birch .* 17 in use .*mb/);
   });
 
-  test('does not call a block full that allocates nothing automatically', () => {
+  test('shows a used block without automatically allocated addresses as static, and not as full', () => {
     const drawn = { ...half, nodes: [node('mb', 'here', [open('10.0.0.128/28', 1, 0)])] };
     const text = mapText(drawn, { colour: false });
     expect(text).toMatch(/- +in use, but static/);

@@ -3,7 +3,7 @@ import { addressesOfHost, scanAddresses } from './liveAddresses.ts';
 import { namespaceOf } from './namespaces.ts';
 import { parseFibTrie, parseIfInet6 } from './netFiles.ts';
 
-it('reads local addresses as the kernel lists them', () => {
+it("local addresses are parsed from the kernel's fib_trie and if_inet6 formats", () => {
   const trie = `Local:
   +-- 0.0.0.0/0 3 0 5
      |-- 0.0.0.0

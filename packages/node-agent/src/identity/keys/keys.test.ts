@@ -59,7 +59,7 @@ describe('signing and verifying', () => {
   const signer = signerOf(keyFromSeed(seed(3)));
   const signature = signer.sign(message);
 
-  it('agrees with the public key in the peer id', () => {
+  it('produces signatures that verify with the public key in the libp2p peer id', () => {
     expect(verify(signer.member, message, signature)).toBe(true);
     const raw = peerIdFromString(signer.member).publicKey?.raw ?? new Uint8Array();
     const x = Buffer.from(raw).toString('base64url');

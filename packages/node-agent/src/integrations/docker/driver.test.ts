@@ -78,7 +78,7 @@ it("the driver answers Docker's plugin handshake as an IPAM driver", async () =>
   expect(await call('NetworkDriver.CreateNetwork')).toHaveProperty('Err');
 });
 
-it('records previous addresses in a run directory of 0.3.0, which has no folder for them', async () => {
+it('the driver records previous addresses in a run directory of 0.3.0, which has no folder for them', async () => {
   await call('RequestAddress', bodies.container(await networkOn('fd00::/112'), newMac()));
   const [folder = 'missing'] = globSync(`${runDir}/*/pools/six/previous`);
   rmSync(folder, { recursive: true });
@@ -100,7 +100,7 @@ it('the driver closes each connection after its reply, because Docker retries wi
   expect(answer.Error).toMatch(/start the container again/);
 });
 
-it('obeys --ipam-opt exclude, and serves --ip from the static area', async () => {
+it('the driver skips the addresses in --ipam-opt exclude, and serves --ip from the static area', async () => {
   const create = (exclude: string): Promise<Answer> =>
     call('RequestPool', { ...bodies.pool('10.5.0.0/24'), Options: { exclude } });
   expect((await create('10.5.0.9-3')).Error).toMatch(/--ipam-opt exclude: .* lower one first/);
@@ -275,7 +275,7 @@ describe('a sticky pool', () => {
     ['a chosen MAC address', ['0a:00:00:00:00:01'], ['0a:00:00:00:00:01']],
     ['a name', ['6a:00:00:00:00:01', 'db'], ['ba:00:00:00:00:02', 'db']],
     ['a slot of a service', ['6a:00:00:00:00:03', task('a')], ['ba:00:00:00:00:04', task('b')]],
-  ] as const)('keeps the address of %s, also in a new network', async (_, before, after) => {
+  ] as const)('returns the same address to a container with %s, even in a new network', async (_, before, after) => {
     const first = await run(await network(), before[0], before[1]);
     const id = await network();
     expect(await run(id, newMac())).not.toBe(first);
@@ -292,7 +292,7 @@ describe('a sticky pool', () => {
     expect(await run(id, newMac(), slot('c'))).toBe(own);
   });
 
-  it('keeps nothing for a generated MAC address', async () => {
+  it('does not keep an address for a MAC address that Docker generated', async () => {
     const [id, mac] = [await network(), newMac()];
     expect(await run(id, mac)).not.toBe(await run(id, mac));
   });
@@ -321,7 +321,7 @@ describe('an address that Docker releases', () => {
   });
 });
 
-it('keeps a network in its subnet when the pool grows, and accepts either prefix for a new one', async () => {
+it('when a pool grows, an existing Docker network keeps its subnet, and a new one may use the old or the new prefix', async () => {
   const narrow = await networkOn('10.4.0.16/29');
   const authority = signerOf(must(loadAuthorityKey(join(stateDir, 'authority.key'))));
   const { addition } = must(agent.planGrowth('grows', '10.4.0.0/27', authority.member));

@@ -59,7 +59,7 @@ it('the driver keeps container names current across renames and Docker restarts,
   await expectNames(['restarted', 'chosen', 'db']);
 });
 
-it('reads only the container that an event names, beside 300 others', {
+it('after a Docker event, the driver reads only the container that it names, and not the 300 others', {
   timeout: 120_000,
 }, async () => {
   const runDir = mkdtempSync(`${tmpdir()}/names-`);

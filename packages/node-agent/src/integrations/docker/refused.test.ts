@@ -86,7 +86,7 @@ it.each([
   [{ status: 'running', mode: 'bridge' }, []],
   [{ status: 'exited' }, []],
 ])(
-  'for a failed sidecar of the container %j, which was not refused an address, the driver starts %j',
+  'if a sidecar failed and its main container (%j) was not refused an address, the driver starts %j',
   async (web, started) => {
     const error =
       'cannot join network namespace of a non running container: container web is exited';
@@ -98,7 +98,7 @@ it.each([
   },
 );
 
-it('logs which container waits, once for each reason', async () => {
+it('the driver logs which container waits for an address, once for each reason', async () => {
   const warn = vi.fn();
   const log = new StartLog({ ...silentLog, warn });
   const reasons = [`for 5 s: ${refusal}`, `for 2 min: ${refusal}`, `no quorum (${retryNote})`];

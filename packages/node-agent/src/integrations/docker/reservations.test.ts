@@ -8,7 +8,7 @@ import { openReservations } from './reservations.ts';
 const home = mkdtempSync(join(tmpdir(), 'hg-kept-'));
 afterAll(() => rmSync(home, { recursive: true }));
 
-it("the driver's list of reserved addresses keeps the format of 0.1.1, whose entries outlast a new network that also reserves them", () => {
+it('the driver stores reserved addresses in the format of 0.1.1, and keeps an old entry when a newer network drops it', () => {
   const path = join(home, 'docker-kept');
   writeFileSync(path, '10.0.0.5\n');
   const kept = must(openReservations(path));

@@ -5,7 +5,7 @@ import { expect, onTestFinished, test, vi } from 'vitest';
 import { readDockerSubnets } from '../../host/network/routes/bridges.ts';
 import { SubnetList } from './subnets.ts';
 
-test('a newly requested subnet stays listed for one poll that lacks its network, and other subnets for none', () => {
+test('the driver drops a subnet from its list once Docker lacks its network, but keeps a new one for one more poll', () => {
   const stateDir = mkdtempSync(join(tmpdir(), 'subnets-'));
   onTestFinished(() => rmSync(stateDir, { recursive: true }));
   const log = { warn: vi.fn() };

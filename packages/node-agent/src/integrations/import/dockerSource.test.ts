@@ -43,7 +43,7 @@ it.each([
   },
 );
 
-it('names an endpoint without a MAC address by its container', async () => {
+it('the import identifies a Docker endpoint without a MAC address by its container id', async () => {
   const endpoint = { Name: 'web', MacAddress: '', IPv4Address: '192.0.2.1/24', IPv6Address: '' };
   const network = must(await read([{ Subnet }], { c41f: endpoint }));
   const [foreign] = network?.endpoints.map(leaseFromEndpoint) ?? [];
@@ -53,6 +53,6 @@ it('names an endpoint without a MAC address by its container', async () => {
   expect(network?.reserved).toEqual([]);
 });
 
-it('refuses a subnet that it cannot read', async () => {
+it('the import refuses a Docker network whose subnet it cannot parse', async () => {
   expect(await read([{ Subnet: 'lan' }])).toMatchObject({ ok: false, error: { code: 'engine' } });
 });

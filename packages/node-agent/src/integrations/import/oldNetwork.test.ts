@@ -91,7 +91,7 @@ describe('the import of a whereabouts network', () => {
     [{}, { type: 'bridge', isGateway: true }, { gateway: '192.0.2.1' }],
     [{}, { type: 'bridge' }, { gateway: 'none' }],
     [{ range: '192.0.2.200/27' }, {}, { subnets: [{ subnet: '192.0.2.192/27' }] }],
-  ])('with %j on %j keeps its gateway and prefix length', (ipam, main, keys) => {
+  ])('with ipam %j and main plugin %j keeps its gateway and prefix length', (ipam, main, keys) => {
     expect(imported('whereabouts', where(ipam, main)).ipam).toEqual({ ...lan, ...keys });
   });
 
@@ -219,7 +219,7 @@ describe('the target pool of an import', () => {
     });
   });
 
-  it('may be all static where pods request their addresses', () => {
+  it('raises no objection if it is entirely static and the pods request their addresses', () => {
     const requesting = where(slice, { capabilities: { ips: true } });
     expect(into({ static: [range] }, requesting).objections).toEqual([]);
   });
@@ -331,7 +331,7 @@ describe('a dump of IPPools', () => {
     });
   });
 
-  it('is selected by network_name, and by node with slices', () => {
+  it("yields only the IPPools of the network's network_name, including per-node slices", () => {
     expect(must(leases({ items }, { network_name: 'blue' })).entries).toMatchObject([
       { address: '192.0.2.7' },
     ]);
@@ -342,7 +342,7 @@ describe('a dump of IPPools', () => {
     });
   });
 
-  it('is not found without an IPPool for each range', () => {
+  it("counts as missing unless it has an IPPool for each of the network's ranges", () => {
     expect(must(leases({ items: [] })).isFound).toBe(false);
     expect(must(leases({ items }, { ipRanges: [{ range: 'fd00::/64' }] })).isFound).toBe(false);
   });
@@ -392,7 +392,7 @@ describe('the imported network file', () => {
     expect(JSON.parse(imported('whereabouts', unnamed, { name: 'blue' }).text)).toEqual(config);
   });
 
-  it.each([undefined, '0.1.0', '0.2.0'])('of cniVersion %s becomes one of 0.3.1', (cniVersion) => {
+  it.each([undefined, '0.1.0', '0.2.0'])('with cniVersion %s is rewritten to cniVersion 0.3.1', (cniVersion) => {
     const { text, notes } = imported('host-local', local({ subnet: range }, { cniVersion }));
     expect(JSON.parse(text).cniVersion).toBe('0.3.1');
     expect(notes).toContainEqual(expect.stringContaining('cniVersion becomes 0.3.1'));
@@ -428,7 +428,7 @@ describe('the imported network file', () => {
     ]);
   });
 
-  it('loses a gateway beside ipam, which had no effect, unless the main plugin may read it', () => {
+  it('loses an ineffective "gateway" key beside ipam, or raises an objection if the main plugin may read that key', () => {
     const beside = (type: string) =>
       imported('whereabouts', where({ dataDir: '/x' }, { type, gateway: '192.0.2.9' }));
     const { text, notes } = beside('macvlan');
@@ -506,7 +506,7 @@ describe('an imported per-node subnet', () => {
     subnets: [{ subnet, gateway: '10.244.7.1' }],
   };
 
-  it('widens to the pool with ptp, and stays on a bridge', () => {
+  it('is replaced by the whole pool for the ptp plugin, and is kept for the bridge plugin', () => {
     expect(imported('host-local', local({ subnet }, { type: 'ptp' }))).toMatchObject({
       ipam: { pools: ['default'], exclude: ['10.244.7.0/31', '10.244.7.255/32'] },
       gateways: ['10.244.0.1'],

@@ -126,7 +126,7 @@ it('the import plan names the namespace and the cause of a refusal', () => {
   );
 });
 
-it("holds the pool's gateway in an unlisted container, unless new containers use that gateway", () => {
+it("the import holds the pool's gateway address if an unlisted container has it, unless new containers use that gateway", () => {
   const facts = { ...before, cluster: cluster(undefined, [], { gateway: address }) };
   expect(planSteps(facts, [])).toMatchObject([{ address, state: 'hold' }]);
   expect(planSteps({ ...facts, gateways: [address] }, [])).toEqual([]);

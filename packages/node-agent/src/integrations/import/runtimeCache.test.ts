@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { oldAllocatorPattern } from './runtimeCache.ts';
 
-it("recognizes an old allocator by a network's type, and not by its name", () => {
+it("the import recognizes an old allocator by a network's type, and not by its name", () => {
   const old = JSON.stringify({ ipam: { type: 'host-local' } }, undefined, 2);
   for (const text of [old, JSON.stringify({ config: old }), 'type: whereabouts'])
     expect(text).toMatch(oldAllocatorPattern);

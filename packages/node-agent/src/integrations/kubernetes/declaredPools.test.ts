@@ -36,7 +36,7 @@ test.each<[string, string | undefined, string, string]>([
   },
 );
 
-test('adds new pools, and leaves alone those that are unedited or were added by hand', () => {
+test('declaring pools adds the new ones, and does not change those whose declaration is unedited or that were added by hand', () => {
   const now = [existing(`${lan},quota=60%`), existing('byhand=10.9.0.0/16')];
   const specs = [`${lan},quota=50%`, 'green=10.8.0.0/16'];
   expect(must(planPools(specs, applied(specs[0]), now))).toEqual([
@@ -93,12 +93,12 @@ test.each([
   });
 });
 
-test('a declaration without block= matches a pool that has the former default size', () => {
+test('a declaration without block= does not change the block size of a pool that has the former default', () => {
   const steps = must(planPools([`${lan},sticky=1m`], applied(lan), [existing(`${lan},block=26`)]));
   expect(steps.map(({ changes }) => changes)).toEqual([['sticky=1m']]);
 });
 
-test('sets and resets the zones of a declared pool', () => {
+test("editing a pool's declaration sets and resets its zones", () => {
   const plain = 'lan=192.0.2.0/24';
   const zoned = `${plain},zone=eu-west-1a,zone=eu-west-1b`;
   const lan = {

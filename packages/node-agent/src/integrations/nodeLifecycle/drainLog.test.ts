@@ -2,7 +2,7 @@ import { expect, test, vi } from 'vitest';
 import { createDrainLog } from './drainLog.ts';
 import { member, silent } from './testCluster.ts';
 
-test('logs each stage of a drained and deleted member once', () => {
+test('the manager logs each stage once while a member drains, loses its Node and is forgotten', () => {
   const info = vi.fn();
   const note = createDrainLog({ info });
   const b = { member: 'b', name: 'b', isConnected: true, guards: 0, owned: 0 };

@@ -35,14 +35,14 @@ async function alarmsAfter(lists: readonly object[][], owner = 'b'): Promise<rea
 const [web, db] = [pod('web', 'a'), pod('db', 'b')];
 const twice = (...pods: object[]): object[][] => [pods, pods];
 
-it('names both pods on both Nodes, and spares the pod on the owner', async () => {
+it("two pods with one address raise an alarm on both Nodes, which advises keeping the pod on the address's owner", async () => {
   const message =
     '10.1.0.7 is in use twice: by shop/db on b, and by shop/web on a. Packets may reach either. Stop shop/web on a';
   expect(await alarmsAfter(twice(web, db))).toEqual([`a: ${message}`, `b: ${message}`]);
   expect(await alarmsAfter([...twice(web, db), [db]])).toEqual([]);
 });
 
-it('spares the older pod if neither Node owns the address', async () => {
+it('the duplicate alarm advises stopping the newer pod if neither Node owns the address', async () => {
   const created = (year: number) => ({
     metadata: { creationTimestamp: `${year}-01-01T00:00:00Z` },
   });
@@ -50,7 +50,7 @@ it('spares the older pod if neither Node owns the address', async () => {
   expect((await alarmsAfter(pods, 'c'))[0]).toContain('Stop shop/new on a');
 });
 
-it('reports the pods of two different VMs', async () => {
+it('the pods of two different VMs with one address raise a duplicate alarm', async () => {
   const pods = twice(pod('virt-launcher-one-bcdfg', 'a'), pod('virt-launcher-two-hjklm', 'b'));
   expect(await alarmsAfter(pods)).toHaveLength(2);
 });
@@ -67,6 +67,6 @@ it.each([
     'an address outside the pools',
     twice(pod('web', 'a', { ip: '10.2.0.7' }), pod('db', 'b', { ip: '10.2.0.7' })),
   ],
-])('raises no alarm for %s', async (_, lists) => {
+])('the duplicate pod check raises no alarm for %s', async (_, lists) => {
   expect(await alarmsAfter(lists)).toEqual([]);
 });

@@ -55,7 +55,7 @@ test("no Node is healthy while the manager's own agent is down", async () => {
   expect(codesOf(verdicts)).toEqual(['agent-down', 'not-checked']);
 });
 
-test('a finding shows only once it has lasted, and its end shows at once', () => {
+test("a Node's problem is reported only after a grace period, and its recovery immediately", () => {
   const { nodes } = viewOf([], ['a']);
   const grace = createDebouncer();
   const down: Verdicts = new Map([['a', { code: 'agent-down', message: '' }]]);

@@ -29,14 +29,14 @@ test('one command forgets all deleted members that own addresses', () => {
   expect(problemOf(steps, ['c'])?.message).toContain('`forget c`');
 });
 
-test('a node without a quorum gets one force-forget, with its risk', () => {
+test('without a quorum, the operator is advised one force-forget command for all missing members, with its risk', () => {
   expect(problemOf([force], ['b'], ['a'])).toEqual({
     code: 'no-quorum',
     message: expect.stringMatching(/`force-forget b,c`.*Risk: /),
   });
 });
 
-test('a force-forget is not advised before the plain forget that it needs', () => {
+test('if recovery needs an ordinary forget before a force-forget, the operator is advised the ordinary one first', () => {
   expect(problemOf([plain, force], ['c'])?.message).toContain('`forget b`');
 });
 

@@ -93,6 +93,6 @@ test.each<[string, ApiState, Partial<ForgetReport>]>([
   expect(await ordersWith(state, report)).toEqual([]);
 });
 
-test('force-forgets no member that was in contact a moment ago', async () => {
+test('automatic removal force-forgets no member that was in contact a moment ago', async () => {
   expect(await ordersWith({ uids: ['a'] }, {}, [{ ...force, silentMs: 5_000 }])).toEqual([]);
 });

@@ -33,24 +33,24 @@ async function lookWith(
   };
 }
 
-test("sends an unknown member with its Node's address, and keeps it in the roster", async () => {
+test('the manager tells its agent the Node address of a roster member that the agent does not know, and keeps it listed', async () => {
   expect(await lookWith(['a', 'c'], ['c'])).toEqual({
     sent: [{ member: 'c', address: '/ip4/192.0.2.2/tcp/4710' }],
     kept: ['a', 'b', 'c'],
   });
 });
 
-test('drops a member that the agent knows as retired', async () => {
+test('the manager drops a member from the roster if its agent knows that member as retired', async () => {
   expect((await lookWith(['a', 'c'], [])).kept).toEqual(['a', 'b']);
 });
 
-test('sends no member whose Node was deleted, or has a later member', async () => {
+test('the manager does not tell its agent of a member whose Node was deleted or now has a newer member', async () => {
   expect((await lookWith(['a'], [])).sent).toEqual([]);
   const { roster } = viewOf([silent('c'), member('c2')], ['a', 'c'], threeNodes);
   expect((await lookWith(['a', 'c'], [], roster)).sent).toMatchObject([{ member: 'c2' }]);
 });
 
-test('sends a missing member whose Node has an address that it has not announced', async () => {
+test('the manager tells its agent the Node address of a disconnected member that has not announced that address', async () => {
   const sent = async (host: string, connected = false) => {
     const b = member('b', { connected, dial: [`/ip4/${host}/tcp/4710`] });
     return (await lookWith(['a', 'b'], [], threeNodes, b)).sent;

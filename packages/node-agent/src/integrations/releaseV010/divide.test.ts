@@ -24,7 +24,7 @@ function exportOf(member: string, more: Partial<NodeExport> = {}): NodeExport {
   };
 }
 
-it('the upgrade from 0.1.0 gives each block to the node that uses it, or else has it in hold-down, despite stale reserves', () => {
+it('the upgrade from 0.1.0 gives each block to the node that uses it, or else to the one that has it in hold-down', () => {
   const users = fc.array(fc.integer({ min: -3, max: 2 }), { minLength: 16, maxLength: 16 });
   const stale = fc.array(fc.subarray([...blocks, '10.0.0.0/25', '10.0.0.192/26']), {
     minLength: 3,

@@ -50,7 +50,7 @@ it.each([
   [false, ['interrupted']],
   [true, ['interrupted', 'ended']],
 ])(
-  'a boot starts interrupted Podman containers, and ended ones only if podman-restart failed (failed: %s)',
+  'after a boot, interrupted Podman containers are started, and exited ones only if podman-restart failed (failed: %s)',
   async (hasFailed, ids) => {
     const all = [
       container('interrupted', 'unless-stopped'),
@@ -65,7 +65,7 @@ it.each([
   },
 );
 
-it('lists the other containers when Podman cannot inspect one', async () => {
+it('the search for waiting Podman containers still lists the others if one cannot be inspected', async () => {
   const { exec } = podman([container('damaged'), container('web')]);
   const failing: Exec = async (...words) =>
     words.includes('damaged') ? refuse('install', 'Error: layer not known') : exec(...words);
@@ -94,7 +94,7 @@ it.each([
   ).toHaveLength(count);
 });
 
-it('logs once why a container waits', async () => {
+it('the reason why a Podman container waits is logged only once', async () => {
   const all = [container('web')];
   const startError = 'netavark: plugin "hedgerow" failed: exit code 1, message: no quorum';
   const warn = vi.fn();
@@ -107,7 +107,7 @@ it('logs once why a container waits', async () => {
 });
 
 it.each(['always', 'unless-stopped', 'on-failure'])(
-  'resumes a container with the policy %s after a clean shutdown',
+  'a Podman container with the restart policy %s is started again after a clean shutdown',
   async (policy) => {
     const stopped = container('stopped', policy, { FinishedAt: late });
     const host = (state: object): Exec =>

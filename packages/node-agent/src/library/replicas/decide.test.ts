@@ -80,7 +80,7 @@ it('replicas found exactly one serving cluster despite crashes, silence and stal
   explore(empty, (networks) => expect(serving(networks)).toBe(1));
 });
 
-it('founds no cluster while one listed replica has kept its volume', () => {
+it('replicas found no new cluster while one listed replica has kept its volume', () => {
   explore([...empty.slice(0, 2), { entry: 'c:1', network: 'old' }], (networks) =>
     expect(networks).toEqual(['old', 'old', 'old']),
   );

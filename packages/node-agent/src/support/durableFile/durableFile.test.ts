@@ -47,7 +47,7 @@ test.each([
   ['semicolons', 'sep=;\r\nName;IP address;\r\nbüro;10.8.0.2;\r\n;;\r\n', 3],
   ['a title and other columns', 'Our "VPN\n\nnote,address,name\n\n"a\nb", 10.8.0.2 , "büro"', 5],
   ['UTF-16 with tabs', Buffer.from('\ufeffnote\tname\taddress\r\tbüro\t10.8.0.2', 'utf16le'), 2],
-])('reads CSV with %s', async (_, data, row) => {
+])('the import reads a CSV file with %s', async (_, data, row) => {
   expect(must(await parseFile(data))).toEqual([
     { row, name: 'büro', address: '10.8.0.2', pool: '' },
   ]);

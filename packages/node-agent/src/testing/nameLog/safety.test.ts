@@ -67,11 +67,11 @@ function loseHalf(guardianOfB: string, continuesAlone: boolean): readonly string
   return violations;
 }
 
-it('excuses a lost name only if the lost half of the voters has continued alone', () => {
+it('the name log checker excuses a lost name only if a force-forgotten voter had continued the log alone', () => {
   expect(loseHalf('c', true)).toEqual([]);
   expect(loseHalf('c', false)).toEqual(['a name is lost']);
 });
 
-it('reports an unverified table if the other member was not lost together with a voter', () => {
+it("the name log checker reports an unverified table if the lost voter's guardian has survived", () => {
   expect(loseHalf('a', true)).toEqual([expect.stringContaining('is unverified'), 'a name is lost']);
 });

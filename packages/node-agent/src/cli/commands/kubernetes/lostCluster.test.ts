@@ -79,7 +79,7 @@ test("the manager creates exactly one new cluster once all members' Nodes are de
   expect(await recover('b')).toMatchObject({ id });
 });
 
-test("keeps the new cluster when the agent's pod tries the old token again", async () => {
+test("the manager keeps its new cluster when the agent's pod tries the old token again", async () => {
   const { recover, joinWithOldToken } = await afterLoss({ uids: ['n'] });
   const { id } = await recover();
   joinWithOldToken();
@@ -113,7 +113,7 @@ test('by default, the manager replaces a lost cluster only after the operator se
   expect(await recover('n', false)).toMatchObject({ isNew: true });
 });
 
-test('a restored roster proves no loss, even with nodes.deletedMeansDestroyed', async () => {
+test('a roster restored from another Kubernetes cluster causes no new cluster, even with nodes.deletedMeansDestroyed', async () => {
   const { recover, restore, isRestored } = await afterLoss({ uids: ['n', 'a2', 'b2', 'c2'] });
   await restore();
   expect(await isRestored()).toBe(true);
@@ -124,13 +124,13 @@ test('a restored roster proves no loss, even with nodes.deletedMeansDestroyed', 
   });
 });
 
-test('a roster that is restored into its own Kubernetes cluster counts again', async () => {
+test('a restored roster is trusted if one of its Nodes still exists', async () => {
   const { restore, isRestored } = await afterLoss({ uids: ['n', 'c'] });
   await restore();
   expect(await isRestored()).toBe(false);
 });
 
-test('points the token at a remaining member if all its sponsors are gone', async () => {
+test('the manager points the join token at a remaining member if all its sponsors are gone', async () => {
   const { recover } = await afterLoss({ uids: ['n', 'c'] });
   expect(await recover()).toMatchObject({ dial: ['/ip4/192.0.2.2/tcp/1'] });
 });

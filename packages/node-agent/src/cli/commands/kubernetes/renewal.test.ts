@@ -42,7 +42,7 @@ test('a token counts as stale only if every member that it names is unreachable'
   expect(allSponsorsUnreachable(token('A', 'B'), members)).toBe(false);
 });
 
-test('a token is outdated once a reachable sponsor has none of its addresses', () => {
+test('a token is outdated once a reachable sponsor no longer has any of the addresses that the token lists', () => {
   const at = (...hosts: readonly string[]) => ({
     ...operator('A'),
     dial: hosts.map((host) => `/ip4/${host}/tcp/4710`),

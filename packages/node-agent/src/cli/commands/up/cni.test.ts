@@ -9,7 +9,7 @@ it.each([
   [['ctr'], true, /^with containerd/],
   [[], false, /^with containerd/],
 ])(
-  'the example command of up uses only an installed program of %j (other networks: %s)',
+  "up's example command uses only an installed program (installed: %j, other CNI networks: %s)",
   async (programs, hasOthers, example) => {
     const host = new FakeHost();
     host.state.programs = new Set(['containerd', ...programs]);

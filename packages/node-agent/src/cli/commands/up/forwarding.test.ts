@@ -58,7 +58,7 @@ it("up has the agent manage forwarding despite a user's own up.yaml, unless that
   expect(linesOf(await upPlan(host)).at(-1)).toMatch('Leave forwarding and the firewall to you');
 });
 
-it('creates no network until the agent has configured firewalld', async () => {
+it('up creates no network until the agent has configured firewalld', async () => {
   const host = new FakeHost();
   host.state.programs.add('firewall-cmd');
   host.node.waitForForwarding = async () => refuse('install', 'No rules.');

@@ -18,7 +18,7 @@ it.each([
   ['dnf', '"dnf install iproute"', 'dnf install containernetworking-plugins'],
   ['pacman', '"pacman -S iproute2"', 'pacman -S cni-plugins'],
   ['unknown', 'install iproute2 with', 'install cni-plugins with'],
-])('names the missing packages for %s', async (manager, forIp, forPlugins) => {
+])('up names the packages to install for missing programs, with the package manager %s', async (manager, forIp, forPlugins) => {
   host.state.programs.add(manager);
   host.remove('/usr/lib/cni/portmap');
   expect(must(await upPlan(host)).notices.join()).toContain(forPlugins);
@@ -33,12 +33,12 @@ it('up writes the CNI version that older plugins support, and warns that they ar
   expect(host.err.join()).toMatch(/Podman gets no network: \S+ is too old for CNI 1.0.0/);
 });
 
-it('names a plugin that does not run', async () => {
+it('up names a CNI plugin that does not run, and advises reinstalling it', async () => {
   host.failing = 'env CNI_COMMAND=VERSION /usr/lib/cni/ptp';
   expect(must(await upPlan(host)).notices.join()).toContain('ptp failed. Reinstall');
 });
 
-it('refuses a missing kernel module only if the options need it', async () => {
+it('up refuses a host that lacks a kernel module only if the options need that module', async () => {
   host.state.unknownLinks = ['vxlan'];
   host.state.programs.add('apt-get');
   host.write('/etc/os-release', 'ID=ubuntu');

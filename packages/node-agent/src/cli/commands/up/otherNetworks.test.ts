@@ -26,7 +26,7 @@ it.each([
   },
 );
 
-it('keeps an isolated pool out of the networks of up', async () => {
+it('up leaves an isolated pool out of the networks that it creates', async () => {
   const host = await hostThatIsUp({ pools: [...pools, 'back6=fd00:2::/64,isolated=true'] });
   expect(JSON.stringify(host.state.networks.podman)).toContain('"--opt=pools=default"');
 });
@@ -69,7 +69,7 @@ it.each([
   ['24.0.9', false],
   ['26.1.5', true],
   ['29.1.0', false],
-])('reconnects stopped containers of Docker %s with their settings', async (version, losesMac) => {
+])('up reconnects stopped containers to its network with their settings, on Docker %s', async (version, losesMac) => {
   const host = await hostThatIsUp();
   const changes = withStoppedContainers(host, version);
   const [docker] = await gatherRuntimes(host, host.state.pools);

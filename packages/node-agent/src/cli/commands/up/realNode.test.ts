@@ -7,7 +7,7 @@ import { createKey, signerOf, writeKey } from '../../../identity/keys/index.ts';
 import type { CallerContext } from '../types.ts';
 import { realNode } from './realNode.ts';
 
-it('archives a member whose database is damaged', async () => {
+it('a damaged database still yields its member id, and can be archived together with the key', async () => {
   const state = mkdtempSync(join(tmpdir(), 'hg-damaged-'));
   onTestFinished(() => rmSync(state, { recursive: true }));
   const key = createKey();

@@ -57,13 +57,13 @@ describe.each([
     expect(host.state.networks.docker).toHaveLength(1);
   });
 
-  it('comes up after an explicit init', async () => {
+  it('completes up after an explicit init', async () => {
     const host = await arrange();
     must(await host.node.foundCluster(['default=10.50.0.0/16']));
     expect(await up(host)).toEqual(ok('done'));
   });
 
-  it('is a new host after down', async () => {
+  it('can found a new cluster after down', async () => {
     const host = await arrange();
     must(await down(host));
     expect(host.state.hasRouting).toBe(false);
@@ -72,7 +72,7 @@ describe.each([
   });
 });
 
-it('a restored host still refuses a pool that overlaps another network', async () => {
+it('up on a host that lost its state directory still refuses a pool that overlaps another network', async () => {
   const host = await restored();
   host.state.routes.push({ dst: '10.50.1.0/24', dev: 'eth1' });
   expect(refusalOf(await up(host, { token }))).toMatch(/^in-use.*eth1/);
@@ -87,7 +87,7 @@ it.each(['10.60.0.0/16', '10.48.0.0/12'])(
   },
 );
 
-it('a network that outlasted down does not prevent a new cluster', async () => {
+it('a container network that down left behind does not prevent up from founding a new cluster', async () => {
   const host = await withOnlyNetworks();
   host.write('/var/lib/hedgerow/down-12345678', '');
   expect((await upPlan(host)).ok).toBe(true);

@@ -50,7 +50,7 @@ describe.each<[string, Arrange, Command]>([
     expect(host.state).toEqual(before);
   });
 
-  it('completes a killed run', async () => {
+  it('reaches the same final state when it is killed at any step and run again', async () => {
     const whole = await arrange();
     must(await command(whole));
     for (const [at, host] of (await killedHosts(arrange, command)).entries()) {
@@ -81,7 +81,7 @@ it.each(['systemctl stop', 'systemctl enable', 'docker network create', 'podman 
   },
 );
 
-it('down completes a killed run on the last node without systemd', async () => {
+it('without systemd, down of the last node completes when it is killed at any step and run again', async () => {
   const stopped: Arrange = async () => {
     const host = await hostThatIsUp();
     host.remove('/run/systemd/system');

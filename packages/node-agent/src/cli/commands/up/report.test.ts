@@ -99,7 +99,7 @@ it('up fails if doctor has found a problem', async () => {
   expect(await printed(await serve(), 'member', {}, 1)).toContain('not ready for containers');
 });
 
-it('after it was given a hidden token, up prints a new one only in JSON', async () => {
+it('up that joined with a hidden token prints a new token only in its JSON output', async () => {
   const request = { token, hidesToken: true };
   expect(await printed(await serve({ names: three }), 'new', request)).not.toMatch(/secret|-token/);
   const json = await printed(await serve({ names: three, json: true }), 'new', request);

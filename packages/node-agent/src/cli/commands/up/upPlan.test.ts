@@ -69,7 +69,7 @@ describe('up, when it founds or joins a cluster,', () => {
     expect(host.state).toMatchObject({ agent: undefined, history: ['join'] });
   });
 
-  it('keeps a member in its cluster', async () => {
+  it("keeps an existing member in its cluster, and refuses another cluster's token", async () => {
     must(await up(host));
     const plan = await upPlan(host, { token, flags: { pool: ['a=10.1.0.0/16'] } });
     expect(linesOf(plan)[0]).toBe('Remain a member of the cluster cluster-a');
@@ -146,7 +146,7 @@ describe('during up, the agent', () => {
     expect(refusalOf(await up(host))).toMatch(new RegExp(`^install: .*version 0.2.1.*${advice}`));
   });
 
-  it('that starts with another version gets no network', async () => {
+  it('gets no container network if it turns out to have another version once it has started', async () => {
     const answers = [undefined, '0.2.1'];
     host.node.agentVersion = async () => answers.shift();
     expect(refusalOf(await up(host))).toContain('has version 0.2.1');
@@ -161,7 +161,7 @@ describe('during up, the agent', () => {
 });
 
 describe('the networks that up creates', () => {
-  it('use a pool of each family, except in Docker', async () => {
+  it("use one IPv4 and one IPv6 pool, except that Docker's uses only IPv4", async () => {
     must(await up(host, { pools: ['six=fd00:9::/64', 'default=10.9.0.0/16'] }));
     expect(host.state.networks).toMatchObject({
       docker: [{ args: expect.arrayContaining(['10.9.0.0/16']) }],
@@ -219,7 +219,7 @@ describe('the networks that up creates', () => {
     },
   );
 
-  it('are refused together when their pools no longer serve the host', async () => {
+  it('are all named in one refusal if their pools no longer serve the host', async () => {
     must(await up(host));
     host.state.pools = must(parsePools(['other=10.7.0.0/16']));
     expect(refusalOf(await up(host))).toContain('"docker network rm hedgerow" and "podman');

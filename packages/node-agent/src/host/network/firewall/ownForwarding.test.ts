@@ -18,7 +18,7 @@ afterEach(() => rmSync(runDir, { recursive: true }));
 
 const start = (bootId = 'first') => new OwnForwarding(runDir, bootId, kernel);
 
-test('the agent owns the forwarding setting until the next boot, if it was off when the agent started', async () => {
+test('the agent treats IP forwarding as its own setting until the next boot, if it was off when the agent started', async () => {
   const own = start();
   kernel.files.set(ipForward, '1');
   expect(await own.claim([4])).toEqual([4]);

@@ -59,7 +59,7 @@ test.each<Partial<KernelInputs>>([
   expect(new Set(chains.map(({ name }) => name)).size).toBe(chains.length);
 });
 
-test('the table has the name that 0.5.0 writes last, and no other name remains', async () => {
+test('the agent keeps exactly one nftables table, named like the last table that 0.5.0 writes for the same options', async () => {
   const kernel = new FakeKernel();
   for (const suffix of ['', '_pools', '_mss', '_dns']) kernel.tables.set(device + suffix, ['drop']);
   const steps: [KernelOptions, string][] = [
@@ -106,7 +106,7 @@ test('an agent rewrites the table at its start, and when a rule has changed unde
   expect([await writes(), await writes()]).toEqual([1, undefined]);
 });
 
-test('a failure of nft itself removes no section', async () => {
+test('a failure of nft that no rule caused, such as a lack of memory, leaves the existing table unchanged', async () => {
   const kernel = new FakeKernel();
   await applyState(stateWith(), kernel);
   const before = structuredClone(kernel.tables);

@@ -21,7 +21,7 @@ afterEach(() => {
   rmSync(folder, { recursive: true });
 });
 
-it('a confined wg gets its key, and its output arrives', async () => {
+it('a wg that AppArmor bars from using sockets still receives its key, and its output is captured', async () => {
   expect(await realKernel.run('wg', ['set', 'a $device'], 'c2VjcmV0+/=\n')).toEqual({
     status: 0,
     stdout: 'a $device has the key c2VjcmV0+/=\n',
@@ -29,7 +29,7 @@ it('a confined wg gets its key, and its output arrives', async () => {
   });
 });
 
-it('the error of a confined wg arrives', async () => {
+it('the error output of a wg that AppArmor bars from using sockets is captured', async () => {
   expect(await realKernel.run('wg', ['other'])).toEqual({
     status: 1,
     stdout: '',

@@ -27,7 +27,7 @@ it('WireGuard mode blackholes the whole pool until the node knows its space, eve
   expect(blackholes?.prefixes).toContain('10.0.0.0/16');
 });
 
-it.each(['vxlan', 'host-gw'] as const)('%s drops traffic for a member that encrypts', (routes) => {
+it.each(['vxlan', 'host-gw'] as const)('a node in mode %s blackholes the space of a member that uses WireGuard', (routes) => {
   const state = desiredState(
     testInputs({ options: { routes }, members: membersWith({ birch: 'B' }) }),
   );
@@ -56,7 +56,7 @@ it('the WireGuard tunnel has one peer for each key of a current member, with or 
   ]);
 });
 
-it('probes a former member at the endpoint that it last used', () => {
+it('the WireGuard peer for probing a former member has the endpoint that the member last used', () => {
   const tunnel = {
     device: 'hedgerowabcdef',
     host: '192.168.0.2',
@@ -141,7 +141,7 @@ it.each([
   ['gains an address', ['192.0.2.2', '192.0.2.3', '192.0.2.7'], '192.0.2.3:4710', false],
   ['replaces its address behind NAT', ['192.0.2.7'], '198.51.100.1:4710', false],
 ])(
-  'a peer %s, and announces %j: its working endpoint %s is replaced: %s',
+  'when a WireGuard peer %s and announces %j, its working endpoint %s is replaced: %s',
   async (_, addresses, endpoint, isReplaced) => {
     const peersFor = (nodeAddresses: readonly string[], written: readonly WireguardPeer[]) =>
       stateOf({

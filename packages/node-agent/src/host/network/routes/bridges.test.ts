@@ -25,7 +25,7 @@ function stateWith(device: string, address: string, listed: string, more = ''): 
 }
 
 test.each(['10.0.0.1', '10.0.0.254'])(
-  'manages a bridge of the driver with the gateway %s',
+  "the agent manages the bridge of a Docker network that uses Hedgerow's driver, with the gateway %s",
   (gateway) => {
     const { routes, bridges, betweenPools, firewall } = stateWith(unnamed, gateway, '10.0.0.0/16');
     expect(routes.map(({ prefix }) => prefix)).toEqual(['10.0.128.0/17']);
@@ -35,17 +35,17 @@ test.each(['10.0.0.1', '10.0.0.254'])(
   },
 );
 
-test("leaves alone a bridge of Docker's own allocator, although it has the pool's gateway", () => {
+test("the agent does not manage a bridge of Docker's own allocator, although it has the pool's gateway", () => {
   const { routes, bridges } = stateWith(unnamed, '10.0.0.1', '10.9.0.0/16');
   expect([routes, bridges]).toEqual([[], ['hedgerow0']]);
 });
 
-test('leaves alone the LAN bridge of a macvlan network', () => {
+test('the agent does not manage the LAN bridge of a macvlan network', () => {
   const { bridges, betweenPools } = stateWith('br0', '10.0.0.7', '10.0.0.0/16', ',routes=none');
   expect([bridges, betweenPools?.chains]).toEqual([['hedgerow0'], []]);
 });
 
-test("answers ARP on Podman's bridge", () => {
+test("the agent manages Podman's bridge, so that it answers ARP there", () => {
   expect(stateWith('pods0', '10.0.0.1', '').bridges).toContain('pods0');
 });
 

@@ -108,7 +108,7 @@ test('a pool that overlaps a host network, a route or docker0 gets a warning wit
   expect(overlapTexts(pools('default=10.244.0.0/16'), near, [])).toEqual([]);
 });
 
-test('the bridge and routes of the old allocator are expected while their pool is migrated', () => {
+test("the old allocator's bridge and routes get no overlap warning while their pool is migrated", () => {
   const all = pools('default=10.244.0.0/16');
   const near = { networks: [eth0, network('cni0', '10.244.1.1/24', true)], routers: [] };
   const toPeer = { prefix: enclosingPrefix(must(parseAddress('10.244.2.0')), 24), device: 'eth0' };

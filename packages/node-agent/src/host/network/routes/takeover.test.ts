@@ -21,12 +21,12 @@ function routed(imported: string[], changes: object = {}, other: string[] = []) 
   return desiredState(inputs).routes.map(({ prefix }) => prefix);
 }
 
-it("in a migration, a node routes a peer's former subnet only when both have imported", () => {
+it("in a migration, a node routes a peer's former subnet only once both nodes have imported their addresses", () => {
   expect([[], ['alder'], ['birch']].flatMap((imported) => routed(imported))).toEqual([]);
   expect(routed(['alder', 'birch'])).toEqual(['10.0.129.0/24']);
 });
 
-it("a node routes the space outside a migration's range", () => {
+it("before any import, a node already routes the space outside the migration's range", () => {
   expect(routed([], { range: [prefixOf('10.0.128.0/18')] })).toEqual(['10.0.192.0/18']);
 });
 
@@ -35,7 +35,7 @@ it('in the migration of a pool that is in use, a node routes all space that the 
   expect(routed([], { isOpenToAll: false }, other)).toEqual(['10.0.128.0/18']);
 });
 
-it('does not route a pool that is in the view but serves no containers', () => {
+it('a node does not route a pool that is in the view but serves no containers', () => {
   const pieces = (pool: string) => [
     { prefix: pool === 'vpn' ? '10.8.0.0/24' : '10.0.128.0/17', owner: 'birch' } as Ownership,
   ];

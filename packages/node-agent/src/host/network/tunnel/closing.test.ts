@@ -39,14 +39,14 @@ describe('an encrypted tunnel', () => {
   });
 
   it.each([...withoutTunnel, ['vxlan', stateOf({ routes: 'vxlan' })] as const])(
-    'closes before anything else changes for %s',
+    'is taken down before any other change when the new state does not use it: %s',
     async (_, state) => {
       expect((await writesFor(state))[0]).toBe(`link set ${device}w down`);
       expect(kernel.links.has(`${device}w`)).toBe(false);
     },
   );
 
-  it('stays open while it is wanted', async () => {
+  it('stays up while the configuration still uses it', async () => {
     expect((await writesFor(encrypted)).join()).not.toContain('down');
   });
 });
@@ -57,7 +57,7 @@ describe('an unencrypted tunnel', () => {
   it.each([
     ...withoutTunnel,
     ['another port', stateOf({ routes: 'vxlan', tunnelPort: 471 })] as const,
-  ])('closes before anything else changes for %s', async (_, state) => {
+  ])('is taken down before any other change when the new state does not use it: %s', async (_, state) => {
     expect((await writesFor(state))[0]).toBe(`link set ${device} down`);
   });
 

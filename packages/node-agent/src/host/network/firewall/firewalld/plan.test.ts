@@ -67,13 +67,13 @@ test('the agent leaves a pool in the firewalld zone that the user chose', async 
   expect(await changes(pool)).toEqual([]);
 });
 
-test("removes its own sources from the zone trusted, and keeps the user's", async () => {
+test("the agent removes its own sources from firewalld's trusted zone, and keeps the user's", async () => {
   kernel.outputs.set('nft --terse', `hook forward\nip saddr ${pool} jump filter_IN_trusted`);
   listZones(`${pool} 10.0.255.255/16 10.0.0.7/32 10.0.0.7/24 192.0.2.255/24 ipset:friends`);
   expect(await changes()).toEqual([trust.replace('add', 'remove')]);
 });
 
-test("asks for a reload if the user's zone has the pool and does not forward it", async () => {
+test("the agent advises a firewalld reload if the user's zone has the pool and does not forward it", async () => {
   kernel.outputs.set('nft --terse', 'hook forward');
   listZones('', 'internal\n  sources: 10.0.0.0/8');
   kernel.outputs.set('firewall-cmd --permanent', '');
@@ -81,7 +81,7 @@ test("asks for a reload if the user's zone has the pool and does not forward it"
   await expect(repair?.apply()).rejects.toThrow(/zone internal .* Run "firewall-cmd --reload"/);
 });
 
-test('leaves the host open to the interfaces of a zone that accepts everything', async () => {
+test("the agent's host rules still accept the interfaces of a firewalld zone that accepts everything", async () => {
   kernel.outputs.set('nft --terse', 'hook forward');
   listZones('', 'docker\n  target: ACCEPT\n  interfaces: br+');
   kernel.outputs.set('firewall-cmd', '');
@@ -91,7 +91,7 @@ test('leaves the host open to the interfaces of a zone that accepts everything',
   );
 });
 
-test('removes both objects from a stopped firewalld', async () => {
+test('the agent removes its policy and its zone from a stopped firewalld', async () => {
   configure();
   kernel.outputs.delete('nft --terse');
   expect((await changes()).join()).toMatch(

@@ -32,7 +32,7 @@ test.each([
   ['-d 10.0.0.9/32 -j DROP', '-d 10.0.0.9/32 -j DROP, first, last'],
   ['first, -j DOCKER-USER, -j DOCKER, last', '-j DOCKER-USER, first, -j DOCKER, last'],
 ])(
-  'the agent\'s rule groups, first and last, turn a FORWARD chain "%s" into a stable "%s"',
+  'inserting the agent\'s rule groups "first" and "last" turns the FORWARD chain "%s" into "%s", which then stays',
   (before, after) => {
     expect(arranged('FORWARD', before)).toBe(after);
     expect(arranged('FORWARD', after)).toBe(after);
