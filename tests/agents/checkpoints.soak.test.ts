@@ -139,7 +139,7 @@ it('a node survives a kill after each write while it installs checkpoints', pati
 });
 
 it.skipIf(requires({ release: '45f18412' }))(
-  'the first checkpoint waits for a member of 45f18412, whose upgrade survives a kill at each write',
+  'the first checkpoint waits until an old member (commit 45f18412) is upgraded, despite a kill at each write',
   patience,
   async () => {
     const old = await releaseBuild('45f18412');

@@ -11,7 +11,7 @@ import { until } from '../support/until.ts';
 const cleanup = createCleanup();
 afterEach(() => cleanup.run());
 
-it('confirm-disk clears the clone alarm and the copied-disk wait in two calls, and containers keep their addresses', async () => {
+it('one confirm-disk clears the clone alarm, a second ends the wait of a copied disk, and containers keep addresses', async () => {
   const [a, b] = await createNodes(cleanup, ['a', 'b']);
   const [first, peer] = (await formCluster([a, b], ['default=10.84.0.0/20'], startReady)).started;
   const web = addressOf(await a.cni('ADD', 'web'));

@@ -8,7 +8,7 @@ import { createHome, createNode } from '../support/testNode.ts';
 const cleanup = createCleanup();
 afterEach(() => cleanup.run());
 
-it('all screens advise one command, which works', { timeout: 300_000 }, async () => {
+it('after a lost quorum, status, doctor and the plugin advise the same command, and it makes the node ready', { timeout: 300_000 }, async () => {
   const home = createHome(cleanup);
   const alder = await createNode(cleanup, home, 'alder');
   const birch = await createNode(cleanup, home, 'birch');
@@ -40,7 +40,7 @@ it('all screens advise one command, which works', { timeout: 300_000 }, async ()
   await survivor.untilReady();
 });
 
-it('a host that is not an operator advises `forget --now` with the key', {
+it('a non-operator whose free space is in hold-down advises `forget --now --authority-key`, which frees it', {
   timeout: 300_000,
 }, async () => {
   const home = createHome(cleanup);

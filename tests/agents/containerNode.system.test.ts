@@ -15,7 +15,7 @@ const cleanup = createCleanup();
 afterEach(() => cleanup.run());
 
 describe.skipIf(requires({ root: true, netns: true, binaries: ['ip'] }))('--container-node', () => {
-  it('accepts a restart, but not while a container has a lost address', async () => {
+  it('accepts a wiped run directory at a restart, but not while a container still uses one of its addresses', async () => {
     const home = createHome(cleanup);
     const machineId = join(home, 'machine-id');
     const mount = `mount --bind ${machineId} /etc/machine-id && exec "$@"`;

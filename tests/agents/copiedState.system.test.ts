@@ -121,7 +121,7 @@ describe.skipIf(requires({ root: true, binaries: ['mkfs.ext4'] }))('a cluster', 
     expect(await allocated(await open('b'), 'laptop')).toEqual(laptop);
   });
 
-  it('forms no quorum from a restored replica and one that missed a name', async () => {
+  it('forms no quorum from a replica restored from a backup and one that was off during an allocation', async () => {
     const [a, b, c] = await cluster(3);
     await c?.close();
     copy('b', 'backup');
@@ -141,7 +141,7 @@ describe.skipIf(requires({ root: true, binaries: ['mkfs.ext4'] }))('a cluster', 
     expect(await allocated(restored, 'laptop')).toEqual(laptop);
   });
 
-  it('lets `alone` confirm a moved replica whose peer is gone', async () => {
+  it('serves again when a replica with a moved state directory is opened with `alone` while a peer is off', async () => {
     const [a, b, c] = await cluster(3);
     await Promise.all([b.close(), c?.close()]);
     move('b');

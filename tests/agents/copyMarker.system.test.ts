@@ -49,7 +49,7 @@ describe.skipIf(requires({ root: true, binaries: ['mkfs.ext4'] }))('the copy mar
     expect(must(wasCopied(copy, notes))).toBe(true);
   });
 
-  it('may be deleted without harm, and reveals a database that was restored in place', async () => {
+  it('reveals a database that was restored in place, but reports no copy when the marker itself is deleted', async () => {
     const state = createHome(cleanup);
     await mountLossyDisk(cleanup, state);
     const notes = await marked(state);
@@ -60,7 +60,7 @@ describe.skipIf(requires({ root: true, binaries: ['mkfs.ext4'] }))('the copy mar
     expect(must(wasCopied(state, newer))).toBe(false);
   });
 
-  it('may change its birth time only on btrfs', () => {
+  it('counts as the same file after its birth time changes on btrfs, but not on ext4', () => {
     const path = createHome(cleanup);
     const { ino } = statSync(path, { bigint: true });
     const [btrfs, ext4] = [0x9123683e, 0xef53];

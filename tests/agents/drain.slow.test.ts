@@ -63,7 +63,7 @@ beforeAll(async () => {
 });
 afterAll(() => cleanup.run());
 
-test('only an operator orders drains, and only with lists of ids', () => {
+test('orderDrains() refuses a caller that is no operator, and a value that is not a list of member ids', () => {
   expect(birch.orderDrains({ draining: [], deleted: [] })).toMatchObject({
     error: { code: 'not-authority' },
   });
@@ -121,7 +121,7 @@ test('the last undrained node becomes the only guardian and voter, and reuses a 
   expect(Date.now() - releasedMs).toBeGreaterThan(cooldownMs - 50);
 });
 
-test('a deleted member is forgotten only if it has no open block', async () => {
+test('a member that a drain order lists as deleted is forgotten only if it has no open block', async () => {
   order([], [birch, cedar]);
   await until('birch is forgotten', () => must(alder.aboutForget(birch.member)).isGone);
   expect(alder.drains().deleted).toMatchObject([{ name: 'cedar', owned: 64, guards: 0 }]);

@@ -16,7 +16,7 @@ function duplicatesOn(agent: Agent): readonly string[] {
     .alarms.flatMap(({ code, message }) => (code === 'duplicate' ? message : []));
 }
 
-it('raises the alarm when the removed host reconnects, until one holder ends', {
+it('the duplicate alarm fires when a forgotten host returns with a reallocated address, until it releases that', {
   timeout: 180_000,
 }, async () => {
   const home = createHome(cleanup);

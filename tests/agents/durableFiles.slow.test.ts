@@ -132,7 +132,7 @@ describe('durable names in pools that also serve containers', () => {
     await alder.untilReady();
   });
 
-  test('pools of other zones are skipped', async () => {
+  test("a request that lists pools of several zones gets an address only from the pool of the node's zone", async () => {
     expect(await add(alder, { name: 'vm', pools: ['west', 'east'] })).toEqual([
       expect.stringMatching(/^10\.74\./),
     ]);
@@ -142,7 +142,7 @@ describe('durable names in pools that also serve containers', () => {
     );
   });
 
-  test("a fallback's free address comes before one that is kept for a container", async () => {
+  test("a durable name gets a fallback pool's free address rather than a container's sticky address", async () => {
     const pods = must(openAllocator({ network: 'pods', runDir: `${home}/alder/run` }));
     must(await pods.allocate({ pools: ['sticky'], attachment: 'db', stickyName: 'db', waitMs }));
     must(pods.release({ attachment: 'db' }));
@@ -182,7 +182,7 @@ describe('durable names in pools that also serve containers', () => {
 });
 
 test.each(['export', 'confirmation'])(
-  'after a majority is lost, an import resumes allocation only with the %s',
+  'after a majority is lost, allocation resumes only once the %s shows that an import is complete',
   async (proof) => {
     const optionsOf = (name: string) => ({
       ...quickOptions(`${home}/${proof}`, name),

@@ -107,7 +107,7 @@ it("allocate() skips disabled pools by default, but still returns a name's addre
   expect(await poolsOf(a, 'late')).toEqual(['old', 'new']);
 });
 
-it("the totals and metrics cap a pool's capacity at the limit on names", async () => {
+it("the totals and metrics report a huge pool's capacity as 65,536, the maximum number of names", async () => {
   const { ipam, get } = await monitored('six=fd00:8::/64');
   must(await ipam.allocate('laptop'));
   expect(must(await ipam.agent.poolTotals())).toMatchObject([{ inUse: '1', free: '65535' }]);

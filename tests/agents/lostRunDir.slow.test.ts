@@ -13,7 +13,7 @@ const blockOf = (address = ''): number => Math.floor(Number(address.split('.')[3
 const cleanup: Cleanup = createCleanup();
 afterEach(() => cleanup.run());
 
-it.each(['runs', 'is stopped'])('`run-dir accept-loss` works if the agent %s', async (agentIs) => {
+it.each(['runs', 'is stopped'])('`run-dir accept-loss` clears the alarm of a wiped run directory if the agent %s', async (agentIs) => {
   const node = await createNode(cleanup, createHome(cleanup), 'a');
   await node.init('default=10.84.0.0/24,block=26');
   let agent = node.start();

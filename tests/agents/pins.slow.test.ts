@@ -76,7 +76,7 @@ async function forget(hub: Agent, edge: Agent): Promise<void> {
   });
 }
 
-it('a forgotten host keeps its pinned blocks, and boots with any clock, until an operator ends the pins', async () => {
+it('a forgotten host can boot alone on its pinned blocks, whatever its clock says, until an operator ends the pins', async () => {
   const { hub, peer, edge, pinned, optionsOf } = await site();
   await forget(hub, edge);
   expect(statusText(hub.status(), { colour: false })).toMatch(

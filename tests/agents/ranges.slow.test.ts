@@ -64,14 +64,14 @@ it.each([
   [{ pools: ['pods=10.244.0.0/16,durable=only'] }, 'bad-pool'],
   [{ pools: [`${pods},isolated=true`] }, 'bad-pool'],
   [{ join: 'nonsense' }, 'cannot-join'],
-])('refuses %j with %s, and creates nothing', async (options: object, code) => {
+])('openRanges refuses %j with %s, and creates nothing', async (options: object, code) => {
   expect(await tryOpen('a', { create: true, pools: [pods], ...options })).toMatchObject(
     refused(code),
   );
   expect(existsSync(join(home, 'a'))).toBe(false);
 });
 
-it('gives five peers a range in each family, also while one is off and another has never started', async () => {
+it('five peers each get a range in both families, even while one member is off and another has never started', async () => {
   const a = await found(pods, pods6);
   const b = await add('b', a);
   const [c, d] = await Promise.all([add('c', a), add('d', b)]);
@@ -93,7 +93,7 @@ it('gives five peers a range in each family, also while one is off and another h
   expect(JSON.parse(JSON.stringify(must(e.own())[0])).peer).toMatchObject({ id: e.id, name: 'e' });
 });
 
-it('keeps idle ranges in a full pool, and moves only one that was returned', async () => {
+it('in a full pool, peers keep their unused ranges, and a new peer gets one only after it is returned', async () => {
   const a = await found('pods=10.244.0.0/22,block=24', pods6);
   const [b, c] = [await add('b', a), await add('c', a)];
   const last = must(await a.requestRange(patiently))[0]?.cidr ?? '';
@@ -108,7 +108,7 @@ it('keeps idle ranges in a full pool, and moves only one that was returned', asy
   expect(own(a)).not.toContain(last);
 });
 
-it('keeps its ranges and allocations, and allocates, after a restart with no other peer running', async () => {
+it('a peer that restarts while all others are off keeps its ranges and allocations, and still allocates', async () => {
   const a = await found('pods=10.244.0.0/24,block=29');
   const [b, c] = [await add('b', a), await add('c', a)];
   await stop(a, c);
@@ -133,7 +133,7 @@ it('keeps its ranges and allocations, and allocates, after a restart with no oth
   expect(own(alone)).toEqual([first, second]);
 });
 
-it('skips blocks with excluded addresses, does not reuse a released address at once, and can have no range', async () => {
+it('a peer skips blocks with excluded addresses, does not reuse a released address at once, and may return every range', async () => {
   const a = await found(`${pods},exclude=10.244.0.128/28`);
   expect(must(a.own())).toMatchObject([{ cidr: '10.244.1.0/24', gateway: '10.244.1.1' }]);
   for (const cidr of ['10.244.1.2/24', '10.244.1.3/24']) {
@@ -145,7 +145,7 @@ it('skips blocks with excluded addresses, does not reuse a released address at o
   expect(own(await open('a'))).toEqual([]);
 });
 
-it('reports existing, new, changed and ended ranges to a watcher, until the peer closes', async () => {
+it('a watcher gets existing, new, changed and ended ranges, until its peer closes', async () => {
   const a = await found(pods);
   const changes = must(a.watch());
   const next = async () => (await changes.next()).value;
@@ -168,7 +168,7 @@ it('reports existing, new, changed and ended ranges to a watcher, until the peer
   expect(await last).toMatchObject({ done: true });
 });
 
-it('ends the ranges of a peer only once it is removed as destroyed', async () => {
+it("a stopped peer's ranges go to another peer only after remove() declares it destroyed", async () => {
   const a = await found('pods=10.244.0.0/22,block=24');
   const [b, c] = [await add('b', a), await add('c', a)];
   must(await b.requestRange(patiently));
@@ -184,7 +184,7 @@ it('ends the ranges of a peer only once it is removed as destroyed', async () =>
   expect(await tryOpen('c')).toMatchObject(refused('left'));
 });
 
-it('needs `force` to remove one of two peers', async () => {
+it('remove() needs `force` to remove one of two peers', async () => {
   const a = await found('pods=10.244.0.0/23,block=24');
   const b = await add('b', a);
   await stop(a, b);
@@ -196,7 +196,7 @@ it('needs `force` to remove one of two peers', async () => {
   expect(own(b)).toHaveLength(2);
 });
 
-it('founds a cluster from a list of replicas, and keeps the range of a lost volume unused', async () => {
+it('peers found a cluster from a replica list, and do not reuse the range of a peer that lost its volume', async () => {
   const ports = [await freePort(), await freePort(), await freePort()];
   const replicas = ports.map((port) => `127.0.0.1:${port}`);
   const options = { pools: [pods], replicas, secret: 's'.repeat(32), listen: undefined };
@@ -208,7 +208,7 @@ it('founds a cluster from a list of replicas, and keeps the range of a lost volu
   await expect.poll(() => listed(a)).toEqual(all);
 });
 
-it('reports no range from a copy of a running peer', async () => {
+it("openRanges fails on a copy of a running peer's state directory, and the original keeps its ranges", async () => {
   const a = await found(pods);
   const [b] = [await add('b', a), await add('c', a)];
   const ofB = own(b);
@@ -219,7 +219,7 @@ it('reports no range from a copy of a running peer', async () => {
   expect(own(original)).toEqual(ofB);
 });
 
-it('shares no state directory with another kind of agent', async () => {
+it('createAgent and openIpam refuse a state directory of openRanges, which refuses one of createAgent', async () => {
   const a = await found(pods);
   const ofA = own(a);
   await a.close();
@@ -235,7 +235,7 @@ it('shares no state directory with another kind of agent', async () => {
   expect(await tryOpen('agent')).toMatchObject({ error: { cause: 'state-kind' } });
 });
 
-it('resolves `untilReady` of an embedded agent that restarts without its peers', async () => {
+it('an embedded agent in a cluster of range peers becomes ready and allocates after it restarts alone', async () => {
   const a = await found(pods);
   const options = { stateDir: join(home, 'agent'), runDir: join(home, 'run'), listen };
   must(await joinCluster({ stateDir: options.stateDir, token: must(a.agent.createToken()) }));

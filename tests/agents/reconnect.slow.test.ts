@@ -52,13 +52,13 @@ describe('after both hosts have changed their address', { timeout: 120_000 }, ()
     token = must(alder.createToken());
   }, 120_000);
 
-  it.each(['join --if-needed', 'rejoin'])('%s reconnects a running agent', async (command) => {
+  it.each(['join --if-needed', 'rejoin'])('`%s` with a new token reconnects a running agent', async (command) => {
     const agent = await start(cleanup, optionsOf('birch'));
     expect(await birch.cli(...command.split(' '), token)).toMatchObject({ code: 0, stderr: '' });
     await untilConnected(agent, 1);
   });
 
-  it.each(['join --if-needed', 'key renew'])('%s reconnects the next start', async (command) => {
+  it.each(['join --if-needed', 'key renew'])('`%s` with a new token lets a stopped agent reconnect at its next start', async (command) => {
     expect(await birch.cli(...command.split(' '), token)).toMatchObject({ code: 0, stderr: '' });
     await untilConnected(await start(cleanup, optionsOf('birch')), 1);
   });
@@ -87,7 +87,7 @@ describe('after both hosts have changed their address', { timeout: 120_000 }, ()
   });
 });
 
-it('reconnects two hosts that reach only each other', { timeout: 120_000 }, async () => {
+it('reconnect() with a token links two hosts that reach only each other to the third', { timeout: 120_000 }, async () => {
   await formAndStop('alder', 'birch', 'cedar');
   const alder = await start(cleanup, optionsOf('alder'));
   const birch = await start(cleanup, optionsOf('birch'));
@@ -97,7 +97,7 @@ it('reconnects two hosts that reach only each other', { timeout: 120_000 }, asyn
   await untilConnected(alder, 2);
 });
 
-it('removes no host while a token or the roster names an unknown one', {
+it('a node neither advises nor allows a forget while a token or the roster names a member that it does not know', {
   timeout: 120_000,
 }, async () => {
   const old = await foundAndStart(cleanup, optionsOf('old'), pool);
@@ -136,7 +136,7 @@ it('removes no host while a token or the roster names an unknown one', {
   expect(must(spare.planRemoval()).unknown).toEqual([]);
 });
 
-it('reconnects a replica that is reopened with an invitation', { timeout: 120_000 }, async () => {
+it("a replica that is reopened with a new invitation finds its peer's new address, and keeps its member id", { timeout: 120_000 }, async () => {
   async function open(name: string, more: object = {}) {
     const listen = ['/ip4/127.0.0.1/tcp/0'];
     const ipam = must(await openIpam({ stateDir: join(home, name), name, listen, ...more }));

@@ -37,7 +37,7 @@ async function joinAnew(at: number, former: Ipam, more?: Partial<IpamOptions>): 
   return site.open(at, more);
 }
 
-it('a replica moves to its edited entry in `replicas`, but not to the entry of a stopped replica', async () => {
+it('a replica takes the name of its edited entry in `replicas`, but not the name of a stopped replica', async () => {
   await (await site.open(0, { replicas: site.entries.slice(0, 1) })).close();
   const replicas = site.entries.slice(1, 3);
   const both = [await site.open(0, { replicas }), await site.open(1, { replicas })];

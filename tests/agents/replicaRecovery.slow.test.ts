@@ -92,7 +92,7 @@ it('remove() refuses a name that two unreachable replicas share', async () => {
 });
 
 it.each([{ moved: [0, 1] }, { moved: [1] }])(
-  'replicas advise `alone` if the volumes $moved are moved and the third is lost',
+  'replicas advise `alone`, which restores service, if volumes $moved were moved and the third is lost',
   async ({ moved }) => {
     const all = await site.openThree();
     const laptop = await settle(all);

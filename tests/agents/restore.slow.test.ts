@@ -57,7 +57,7 @@ async function rowsOf(ipam: Ipam): Promise<object[]> {
   return rows.map((row) => ({ ...row, poolDefinitions: undefined }));
 }
 
-test('every export restores whole, and a dry run predicts the import', () =>
+test('every export can be imported in full into a new cluster, and a dry run predicts the result', () =>
   fc.assert(
     fc.asyncProperty(
       settings,
@@ -97,7 +97,7 @@ test.each([
   ['json', 'vpn=10.8.0.0/27', 'has the gateway 10.8.0.1 instead of 10.8.0.17'],
   ['csv', vpn, 'is 10.8.0.16/28 instead of 10.8.0.0/27'],
 ] as const)(
-  'importing a %s backup says how the pool %s differs',
+  'the import of a %s backup into the differing pool %s is refused, with the settings that repair it',
   async (format, spec, difference) => {
     const [old, fresh] = await Promise.all([found(vpn), found(spec)]);
     must(await old.allocate('laptop'));
@@ -152,7 +152,7 @@ test('`adopt` accepts the first and last address of a range', async () => {
   expect(adopted.map(({ address }) => address)).toEqual(requested);
 });
 
-test('a name has one value, which an import never changes', async () => {
+test('an import that gives a name a second, different value reports a conflict, and keeps the stored value', async () => {
   const ipam = await found(vpn, six);
   const file = (...rows: string[]): string => `name,address,value\n${rows.join('\n')}\n`;
   must(await ipam.import(file('a,10.8.0.18,', 'a,fd08::2,1')));

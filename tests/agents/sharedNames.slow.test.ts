@@ -131,7 +131,7 @@ describe('replicas that serve no containers', () => {
     );
   });
 
-  test('ranges apply to new names, but not to repeated requests or adopted devices', async () => {
+  test("a pool's `range` restricts new names, but not existing names or addresses requested with `adopt`", async () => {
     set('range=10.63.0.100-10.63.0.200');
     await until('all know', () => [alder, birch, cedar].every((agent) => agent.pools()[0]?.range));
     expect(await add(birch, 'ranged')).toEqual([expect.stringMatching(/\.[12]\d\d$/)]);
@@ -189,7 +189,7 @@ describe('replicas that serve no containers', () => {
     expect(must(page).missing).toMatchObject([{ stale: true }]);
   });
 
-  test('a replica restarts on a volume with fsGroup', async () => {
+  test('a replica keeps its names and makes its key private again after Kubernetes applies fsGroup permissions', async () => {
     const { stateDir } = replica('birch');
     applyFsGroup(stateDir);
     birch = await start(cleanup, replica('birch'));
@@ -213,7 +213,7 @@ describe('replicas that serve no containers', () => {
     );
   });
 
-  test('the founder leaves across a restart, and the names stay', async () => {
+  test('the founder completes its leave although it restarts midway, and the others keep the names', async () => {
     must(alder.leave());
     await alder.stop();
     alder = await start(cleanup, replica('alder'));
@@ -330,7 +330,7 @@ test('a replica with a damaged database rejoins, and gets the names and a vote b
   expect(await add(thorn, 'new')).not.toEqual(phone);
 });
 
-test('a replica may change machines until it serves containers', async () => {
+test('a changed machine id raises an alarm only once the replica serves a container pool', async () => {
   const on = (machine: string) => ({ ...quickOptions(home, 'bay'), machine: { machine } });
   await (await foundAndStart(cleanup, on('first'), 'vpn=10.72.0.0/24,durable=only')).stop();
   const moved = await start(cleanup, on('second'));

@@ -16,7 +16,7 @@ it('three agents use up a range, refuse one more container, and move released ad
   expect(await exhaustSlice(await startSlice(cleanup, 3, 11), 11)).toHaveLength(16);
 });
 
-it('one address serves two nodes in turn, after its cooldown, and both are ready', async () => {
+it('two nodes that share a single address are both ready, and it moves between them after its cooldown', async () => {
   const [a, b] = (await startSlice(cleanup, 2, 1)) as [TestNode, TestNode];
   await untilHealthy(b);
   expect((await cniStatus(b)).ok).toBe(true);

@@ -74,7 +74,7 @@ function roundTrip<Value>(values: fc.Arbitrary<Value>, trip: RoundTrip<Value>): 
   return fc.assert(property, runs);
 }
 
-it("keeps a member's identity, register and updates", () => {
+it("the database reads back a member's identity, register and updates as they were written", () => {
   const identity = fc.record({
     member: legal.member,
     network: legal.hash.map((hex) => `sha256:${hex}`),
@@ -93,7 +93,7 @@ it("keeps a member's identity, register and updates", () => {
   });
 });
 
-it('keeps the registers of other members', () =>
+it('the database reads back the registers of other members as they were written', () =>
   roundTrip(fc.uniqueArray(acceptor, { ...many, selector: ({ owner }) => owner }), {
     write(store, records) {
       for (const record of records) must(store.persistAcceptor(record));
@@ -104,7 +104,7 @@ it('keeps the registers of other members', () =>
     },
   }));
 
-it('keeps notes and the rows of the name log', () =>
+it('the database reads back notes and the rows of the name log as they were written', () =>
   roundTrip(rows, {
     async write(store, entries) {
       must(store.putNotes(Object.fromEntries(entries)));
@@ -117,7 +117,7 @@ it('keeps notes and the rows of the name log', () =>
     },
   }));
 
-it('keeps a checkpoint and a token', () =>
+it('the database reads back a checkpoint and a token as they were written', () =>
   roundTrip(fc.record({ base: bytes, id: legal.member, invitation: bytes, user: legal.member }), {
     write(store, { base, user, ...token }) {
       must(store.persistCheckpoint(base));

@@ -19,7 +19,7 @@ async function scriptOf(blocks: readonly string[]): Promise<string> {
   return `trap 'echo "failed: $BASH_COMMAND" >&2; kill $(jobs -p); wait' ERR; cd "$0"\n${script}`;
 }
 
-it('the tutorial leads to three nodes, and to addresses that outlive an agent', {
+it("the tutorial's commands start three nodes, and give two containers distinct addresses that `addr ls` lists", {
   timeout: (limitSeconds + 20) * 1_000,
 }, async () => {
   const cleanup = createCleanup();

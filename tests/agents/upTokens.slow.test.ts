@@ -87,7 +87,7 @@ it.each([
   [3, false, false],
   [3, true, true],
 ])(
-  '`up` on the second host reprints its join token of %i uses (for a script: %s): %s',
+  '`up` on the second host reprints its join token only if uses are left (uses: %i, script: %s, reprinted: %s)',
   async (uses, isForScript, isPassed) => {
     const ownJoinToken = must(first.createToken({ role: 'operator', uses }));
     const next = await nextToken(roster(), async () => refuse('not-allowed', ''), {

@@ -99,7 +99,7 @@ describe.skipIf(requires({ binaries: ['chromium'] }))("the live map's host view"
     await untilShown('.details dd', 'proxy');
   });
 
-  it('shows the pins of every host', async () => {
+  it('shows the pinned blocks of every host', async () => {
     for (const text of ['boots alone: 10.244.', 'birch: 10.244.', 'cedar: 10.244.'])
       await untilShown('.pins p', text);
   });
@@ -154,7 +154,7 @@ describe.skipIf(requires({ binaries: ['chromium'] }))("the live map's host view"
     await expect.poll(() => card('host-149').locator('li').count()).toBe(20);
   });
 
-  it('shows pins, and the risk of ending them', async () => {
+  it('shows pinned blocks in the Addresses tab, with the command that ends a pin and its risk', async () => {
     await click('Addresses');
     await untilShown(
       '.pins',

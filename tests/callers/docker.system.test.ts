@@ -136,7 +136,7 @@ describe.skipIf(whyNot).each(suites)('Docker of %s', (suite) => {
     await untilReached(host, 'web', '198.51.100.2');
   });
 
-  it.runIf(suite === 'forky')('needs a trusted interface or a raw rule for routing', async () => {
+  it.runIf(suite === 'forky')('lets another host reach a container only with a trusted host interface or the documented iptables rule', async () => {
     const [first, , , , host] = hosts;
     await host.type(`docker network rm pods\n${bridge.replace(/-o \S+trusted_host\S+/, '')}`);
     await start(host, 'hidden');
@@ -160,7 +160,7 @@ describe.skipIf(whyNot).each(suites)('Docker of %s', (suite) => {
     expect(await allocatedOn(host)).toEqual(await dockerAddresses(host));
   });
 
-  it('keeps a sticky address and ends reservations when a network is created again', async () => {
+  it('keeps a sticky address, and frees an --aux-address, when a network is removed and created again', async () => {
     const [host] = hosts;
     await host.node.json('pool', 'set', 'lan', 'sticky=10m');
     const create = `${macvlan} --subnet 192.0.2.0/24 --ip-range 192.0.2.24/29`;
@@ -318,7 +318,7 @@ describe.skipIf(whyNot).each(suites)('Docker of %s', (suite) => {
     await untilReached(first, 'web', now[0]);
   });
 
-  it.runIf(suite === 'forky')('has run every command of the Docker reference', () => {
+  it.runIf(suite === 'forky')('the tests above have run every command of the Docker reference', () => {
     expect(page.untyped()).toEqual([]);
   });
 });

@@ -101,7 +101,7 @@ describe.skipIf(requires({ root: true, netns: true, binaries: oldClusterNeeds })
     );
   });
 
-  it.concurrent('is unfinished while another network allocates in the range', slow, async () => {
+  it.concurrent('keeps a migration from ending while a network that was not imported allocates in the same range', slow, async () => {
     const { machines, ipPools } = await createOldCluster(cleanup, 1);
     const [a] = machines as [Machine];
     const files = {

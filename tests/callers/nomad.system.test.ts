@@ -80,7 +80,7 @@ describe.skipIf(requires({ root: true, netns: true, binaries }))('Nomad', () => 
     expect(Attributes['plugins.cni.version.hedgerow-ipam']).toMatch(/^v\d+\.\d+\.\d+/);
   });
 
-  it('allocates an address to each allocation, whose task reaches itself', async () => {
+  it('gives each Nomad allocation an address, at which its task can reach itself', async () => {
     await first.writeJob('web.nomad.hcl', page.file('web.nomad.hcl'));
     const said = await first.type(page.after('list the addresses of a client by allocation id:'));
     await expectRunning('web', 4);
@@ -90,7 +90,7 @@ describe.skipIf(requires({ root: true, netns: true, binaries }))('Nomad', () => 
       await untilServed(first, inside(own, fetchPage(place)));
   });
 
-  it('connects the clients and maps ports, once a firewall like that of Docker is opened', async () => {
+  it('connects containers across clients and maps ports, once the documented rules open a dropping firewall', async () => {
     const [from, to] = [await oneOn(first), await oneOn(second)];
     await second.type('iptables -P FORWARD DROP');
     await expect(first.type(inside(from, fetchPage(to.address)))).rejects.toThrow();
@@ -143,7 +143,7 @@ describe.skipIf(requires({ root: true, netns: true, binaries }))('Nomad', () => 
   const stopFirst = page.after('On that client, while its agent runs:');
 
   // Whether an update meets its predecessor's address is a race inside Nomad, so here the address is certainly in use at first.
-  it('allocates a fixed address as soon as it is released, within one deployment', async () => {
+  it("starts a job in the same deployment once another container releases the job's fixed address", async () => {
     const config = networkConfig(first.node.place.runDir);
     const call = { plugin: hedgerowIpam, containerId: 'old', config, prefix: first.host.enter };
     expect(addressOf(await callCni({ ...call, verb: 'ADD', args: `IP=${fixed}` }))).toBe(fixed);
@@ -181,7 +181,7 @@ describe.skipIf(requires({ root: true, netns: true, binaries }))('Nomad', () => 
     await until('nothing is held', async () => (await allHeld()).length === 0);
   });
 
-  it('has run every command of the Nomad reference', () => {
+  it('the tests above have run every command of the Nomad reference', () => {
     expect(page.untyped()).toEqual([]);
   });
 });

@@ -42,7 +42,7 @@ describe.skipIf(requires({ root: true, netns: true, binaries }))('replayed CNI c
   }
 
   // pkg/ocihook/ocihook.go of nerdctl 2.
-  it('nerdctl deletes before it adds, and asks for addresses of both families in two ways', async () => {
+  it('of nerdctl, a DEL before each ADD, get the addresses that CNI_ARGS and the `ips` capability request', async () => {
     const pods = pageNetwork('/etc/cni/net.d/10-pods.conflist');
     const [main = {}] = pods.plugins;
     const capable = { ...main, capabilities: { ips: true } };
@@ -69,7 +69,7 @@ describe.skipIf(requires({ root: true, netns: true, binaries }))('replayed CNI c
   });
 
   // pkg/ocicni/ocicni.go, which CRI-O uses: it asks for the state of pods by CHECK, and stops each twice.
-  it('CRI-O names the pod, checks it, and deletes it twice', async () => {
+  it("of CRI-O record the pod's name, and CHECK and a repeated DEL succeed without the agent", async () => {
     const crio = createLibcni(setting, pageNetwork('/etc/cni/net.d/10-pods.conflist'));
     const [id, uid] = ['d'.repeat(64), '0c1b3f4e-0000-4000-8000-000000000001'];
     const pod = { K8S_POD_NAMESPACE: 'default', K8S_POD_NAME: 'web-1', K8S_POD_UID: uid };

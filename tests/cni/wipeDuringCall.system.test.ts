@@ -109,7 +109,7 @@ describe.skipIf(absent).each(sample(verbs, 3))('with %s interrupted at each oper
     }
   });
 
-  test.each(signals)('setting up a new boot duplicates and leaks nothing (%s)', async (signal) => {
+  test.each(signals)("the agent's setup after a reboot duplicates and leaks no address (%s)", async (signal) => {
     const former = '01234567-89ab-cdef-0123-456789abcdef';
     /** The previous boot's directory. `progress` is 0 before the agent starts, 1 before it opens a block, and then 2. */
     const open = async (progress: number): Promise<AgentSide> => {

@@ -28,7 +28,7 @@ const cleanup = createCleanup();
 afterEach(() => cleanup.run());
 
 describe.skipIf(requires({ release: '45f18412' }))('an heir', () => {
-  it('coalesces once its guardians are upgraded, and an old agent reads that', {
+  it('coalesces its pieces only once its guardians are upgraded, and an old agent can read the result', {
     timeout: 900_000,
   }, async () => {
     const old = await releaseBuild('45f18412');

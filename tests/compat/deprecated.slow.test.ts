@@ -86,7 +86,7 @@ describe('moved and removed exports', () => {
     expect(replica.maxVectorBytes).toBeGreaterThan(0);
   });
 
-  it('checkPool checks one pool', () => {
+  it('checkPool still accepts a valid pool and refuses a loopback prefix', () => {
     const pods = must(membership.parsePoolSpec('pods=10.9.0.0/16'));
     expect(membership.checkPool(pods)).toEqual({ ok: true, value: pods });
     expect(membership.checkPool({ ...pods, prefix: '127.0.0.0/8' }).ok).toBe(false);
@@ -248,7 +248,7 @@ describe('the agent', () => {
     expect(expiresAtMs).toBeLessThanOrEqual(Date.now() + 600_000);
   });
 
-  it('says what replaces `unsafe.others`', () => {
+  it('refuses the removed option `unsafe.others`, and names its replacement', () => {
     expect(agent.forget('birch', false, { others: [] } as unknown as Unsafe)).toMatchObject({
       error: { code: 'input', message: expect.stringContaining('signGiveUp') },
     });

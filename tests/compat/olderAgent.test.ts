@@ -46,7 +46,7 @@ describe.each(recordedReleases())('the agent of %s', (release) => {
   });
 });
 
-describe.each(recordedReleases().filter((each) => each !== '623671a'))('%s', (release) => {
+describe.each(recordedReleases().filter((each) => each !== '623671a'))('release %s', (release) => {
   it.each(['status', 'member ls', 'pool ls', 'token ls', 'authority ls'])(
     'has an agent whose answers the current `%s` can display',
     async (line) => {

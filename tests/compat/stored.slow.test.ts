@@ -187,7 +187,7 @@ describe.each(openable)('the stored state of release $release', (recording) => {
     });
 
   if (notes !== undefined)
-    it('has notes whose every field this build reads', async () => {
+    it('has auxiliary files and database notes whose every field this build reads', async () => {
       const folder = createHome(cleanup);
       unpackTree(notes.files, folder);
       const client = {

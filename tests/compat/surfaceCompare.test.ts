@@ -100,7 +100,7 @@ describe('in the compatibility check, a command line', () => {
     ['x <a>', ['-w, --watch <time>'], [], ': --watch was switch, is string'],
     ['x <a>', ['-w, --watch'], ['--key <file>'], ': --key is required now'],
     ['x <a> <b>', ['-w, --watch'], [], ': argument 2 is required now'],
-  ])('may not become %s %j %j', (usage, flags, mandatory, fault) => {
+  ])('may not change to the usage %s with the flags %j, of which %j are mandatory', (usage, flags, mandatory, fault) => {
     const after = surfaceOf(usage, flags, mandatory);
     expect(incompatibilities(before, after)).toContain(`command hedgerow x${fault}`);
   });
@@ -120,7 +120,7 @@ describe('the compatibility check of JSON schemas', () => {
     ['read', { mode: size }, ['mode'], ['body: .mode was string, is number']],
     ['read', { size }, [], ['body: .mode is gone']],
   ] as const)(
-    'for a %s of %j that requires %j, reports %j',
+    'when a %s schema changes to the properties %j and requires %j, reports %j',
     (use, properties, required, faults) => {
       const surfaceOf = (schema: object) => ({
         items: new Map([

@@ -26,7 +26,7 @@ function withFiles(name: string, script: string) {
   return onUpHost(thisBuild.hedgerow, `cp -rP ${copy}/* /; ${boot}; ${script}`);
 }
 
-describe.skipIf(isSkipped).each(readdirSync(upRecordingsDir))('the files in %s', (name) => {
+describe.skipIf(isSkipped).each(readdirSync(upRecordingsDir))('the files that an earlier `up` wrote, as recorded in %s', (name) => {
   it('are rewritten by up, which keeps their options and replaces their rules', async () => {
     const { stdout, stderr } = await withFiles(
       name,
@@ -52,12 +52,12 @@ describe.skipIf(isSkipped).each(readdirSync(upRecordingsDir))('the files in %s',
   });
 });
 
-describe.skipIf(isSkipped)('the files of a release with forwarding.sh', () => {
+describe.skipIf(isSkipped)("the firewall rules of an earlier release's forwarding.sh", () => {
   const name = 'cab37533.json';
   const startAgent = `hedgerow init --pool default=10.45.0.0/16 --pool six=fd00:45::/64 >&2
     systemctl start hedgerow; hedgerow status --wait ready >&2`;
 
-  it('hand their rules to the agent, which keeps their order and adds isolation', async () => {
+  it('are taken over by the agent, which keeps their order and adds an isolation rule', async () => {
     const { stdout } = await withFiles(
       name,
       `
@@ -79,7 +79,7 @@ describe.skipIf(isSkipped)('the files of a release with forwarding.sh', () => {
     for (const rules of after) expect(rules.filter((rule) => !isIsolation(rule))).toEqual(expected);
   });
 
-  it('keep managing the firewall rules if the user has edited the script', async () => {
+  it('are not taken over by the agent if the user has edited the script', async () => {
     const { stdout } = await withFiles(
       name,
       `echo '# mine' >>/etc/hedgerow/forwarding.sh; ${startAgent}

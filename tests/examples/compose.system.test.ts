@@ -73,7 +73,7 @@ describe.skipIf(requires({ root: true, netns: true, binaries }))(
       await client.expectConfirmedOn(replicas.toSpliced(1, 1));
     });
 
-    it('answers as the README says', async () => {
+    it("adds a peer with the README's command, and answers conflicts and bad requests with 4xx statuses", async () => {
       const script = [...network.enter, 'sh', '-ec', readme.after('Add a peer:')];
       const added = await mustRun('env', ['-C', controller.folder, 'no_proxy=*', ...script]);
       const { publicKey, allowedIps, revision } = JSON.parse(added.stdout);

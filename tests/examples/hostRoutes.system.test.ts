@@ -180,7 +180,7 @@ describe.skipIf(requires(needs))('five hosts with a range each', () => {
     }
   });
 
-  it('connect their containers', async () => {
+  it('each get a /24, and their containers reach each other', async () => {
     for (const { ranges } of peers) expect(ranges).toEqual([expect.stringMatching(/\.0\/24$/)]);
     await expectTraffic(peers);
   });

@@ -90,7 +90,7 @@ describe.skipIf(requires({ binaries: ['openssl'] }))('the Kubernetes client', ()
   it.each([
     ['headers', [], { headersMs: 200 }, 'no answer within'],
     ['the end of a response', [open], { totalMs: 200 }, 'did not end within'],
-  ])('does not wait for ever for %s', async (_name, answers, timing, text) => {
+  ])('times out while it waits for %s', async (_name, answers, timing, text) => {
     const { client } = await serve(answers, timing);
     const error = { code: 'kubernetes-down', message: expect.stringContaining(text) };
     expect(await client.request('PUT', '/x')).toMatchObject({ error });

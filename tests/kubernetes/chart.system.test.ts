@@ -100,7 +100,7 @@ describe.skipIf(requires({ binaries: ['micromamba'] }))('deploy/helm', () => {
       ['--forget-deleted-after=2h'],
       undefined,
     ],
-  ])('turns %j into the flags %j, with pins %s', async (values, flags, pins) => {
+  ])("turns the values %j into the manager's flags %j, and pin-blocks: %s", async (values, flags, pins) => {
     const all = await renderChart(values);
     const [manager] = podOf(findManifest(all, 'Deployment', 'hedgerow-manager'))?.containers ?? [];
     expect(manager?.args?.slice(3)).toEqual(flags);
@@ -115,7 +115,7 @@ describe.skipIf(requires({ binaries: ['micromamba'] }))('deploy/helm', () => {
     expect(await configOf(values)).toMatchObject({ routes: 'host-gw', 'container-node': 'on' });
   });
 
-  it('leaves out the machine id and the quota on request', async () => {
+  it('omits the machine-id mount and the ResourceQuota if the values turn them off', async () => {
     expect(await template({})).toMatch(
       /machine-id.*kind: ResourceQuota|ResourceQuota.*machine-id/s,
     );
@@ -175,7 +175,7 @@ describe.skipIf(requires({ binaries: ['micromamba'] }))('deploy/helm', () => {
     [{ nodes: { deletedMeansDestroyed: 'false' } }, /deletedMeansDestroyed.*boolean/],
     [{ network: { chainedPlugins: ['bandwidth'] } }, /chainedPlugins.*object/],
     [{ config: { run: '/x' } }, /config.run cannot change/],
-  ])('refuses %j', async (values, message) => {
+  ])('refuses the values %j', async (values, message) => {
     await expect(template(values)).rejects.toThrow(message);
   });
 });

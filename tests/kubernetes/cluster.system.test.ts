@@ -85,7 +85,7 @@ describe.skipIf(requires(labNeeds))('Kubernetes', { timeout }, () => {
       expect(await lab().sh(`${hedgerowOn('worker-2')} addr ls --json`)).toBe('[]');
     });
 
-    it.each(['json', 'yaml'])('accepts a network that import restores from %s', async (format) => {
+    it.each(['json', 'yaml'])('accepts a NetworkAttachmentDefinition saved as %s once import has removed its server-set fields', async (format) => {
       const object = 'network-attachment-definitions lan';
       const saved = await lab().sh(`kubectl get ${object} --output ${format}`);
       await lab().sh(`kubectl label --overwrite ${object} changed=${format}`);
@@ -103,7 +103,7 @@ describe.skipIf(requires(labNeeds))('Kubernetes', { timeout }, () => {
       expect(secondaryPage.untyped()).toEqual([]);
     });
 
-    it('gets its key and its token back when both Secrets are replaced', async () => {
+    it('restores the authority key and the join token when both Secrets are replaced with empty ones', async () => {
       const read = `${kubectlHedgerow} get secret hedgerow-authority --output 'jsonpath={.data}'`;
       const before = await lab().sh(read);
       expect(before).toContain('authority.key');

@@ -37,7 +37,7 @@ function drop(hook: string, match: string): string {
 describe.skipIf(requires({ root: true, netns: true, binaries })).each([
   ['host-gw', 'iifname eth0 ip daddr != 192.0.2.0/24', 'routes: vxlan'],
   ['vxlan', 'udp dport 4710', 'Open UDP port 4710'],
-])('HedgerowProblem with routes: %s', { timeout }, (routes, unwanted, remedy) => {
+])('the Node condition HedgerowProblem, with routes: %s', { timeout }, (routes, unwanted, remedy) => {
   let cleanup: Cleanup;
   let api: FakeApi;
   let birch: Kubelet;
@@ -95,7 +95,7 @@ describe.skipIf(requires({ root: true, netns: true, binaries })).each([
     await untilShown(healthy, healthy);
   });
 
-  it("is not false for a dead agent, nor for any Node once the manager's agent is dead", async () => {
+  it("is true for a Node whose agent is dead, and true or unknown for all once the manager's agent is dead", async () => {
     agents.get('birch')?.child.kill('SIGKILL');
     await expect.poll(() => api.condition('birch')?.status, { timeout: 240_000 }).toBe('True');
     agents.get('alder')?.child.kill('SIGKILL');

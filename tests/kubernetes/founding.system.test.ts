@@ -169,7 +169,7 @@ describe.skipIf(requires({ root: true, netns: true, binaries }))('hedgerow kuber
     expect(await roleOfCedar()).toBe('operator by an authority');
   });
 
-  it('gives a new cluster the tunnel, and backs up that choice', async () => {
+  it("sets a new cluster's route mode to vxlan, and records that in the backup Secret", async () => {
     for (const node of nodes)
       expect(JSON.parse((await cli(node, 'status')).stdout)).toMatchObject({ routes: 'vxlan' });
     expect(`${api.value('hedgerow-authority-backup', 'routes')}`).toBe('vxlan');
@@ -234,7 +234,7 @@ describe.skipIf(requires({ root: true, netns: true, binaries }))('hedgerow kuber
       });
     });
 
-    it('keeps a timer for each other member beside the roster', async () => {
+    it("stores a timer for each other member in the roster's Secret", async () => {
       const { peers } = must(await callAgent(runDir(), 'GET /v1/status'));
       expect(peers).toHaveLength(2);
       for (const { name, member } of peers)
@@ -273,7 +273,7 @@ describe.skipIf(requires({ root: true, netns: true, binaries }))('hedgerow kuber
           return condition?.reason === reason && condition;
         });
 
-      it('leaves the first cluster whole, although a node has joined it before the manager starts', async () => {
+      it('drains a node that joined the first cluster with the restored token, so that cluster keeps its whole pool', async () => {
         production = manager;
         const host = await lan.addHost('api2', '192.0.2.101');
         const restored = [...manifests, ...api.secrets()];

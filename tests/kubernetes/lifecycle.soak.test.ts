@@ -157,7 +157,7 @@ describe.skipIf(requires({ ...labNeeds, release }))('a Kubernetes cluster', { ti
     await lab().sh('kubectl delete node worker-2');
   });
 
-  it('has no Hedgerow object after an uninstall, and needs the authority key if the namespace was deleted', async () => {
+  it('has no Hedgerow object after an uninstall, and a reinstall into a new namespace needs the authority key', async () => {
     const before = await clusterId();
     await lab().sh(`${commands.delete}kubectl delete namespace hedgerow`);
     const all = 'kubectl get namespaces,clusterroles,clusterrolebindings --output name';

@@ -34,7 +34,7 @@ async function install(lab: Lab, deletedMeansDestroyed: boolean): Promise<NodeGr
 
 /** Declares the steps in which all nodes restart at once, with other addresses. */
 function testRestarts(lab: () => Lab, group: () => NodeGroup): void {
-  it('runs pods after all nodes restart as in kind, with other addresses', async () => {
+  it('runs pods after all nodes restart with new IP addresses, as those of a kind cluster do', async () => {
     await group().restartAll((at) => `192.0.2.${21 + at}`, true);
     await group().expectServing();
     await lab().sh('kubectl wait nodes --all --for condition=HedgerowProblem=False --timeout 5m');
@@ -63,7 +63,7 @@ function testDrains(lab: () => Lab, group: () => NodeGroup, reclaim: () => Promi
     await reclaim();
   });
 
-  it('keeps the member through a drain and a reboot, and starts pods while all nodes are cordoned', async () => {
+  it("keeps a node's member id through a drain and a reboot, and starts pods while all nodes are cordoned", async () => {
     const name = group().names[0] as NodeName;
     const member = async (): Promise<string> =>
       JSON.parse(await lab().eventually(`${hedgerowOn(name)} status --json`)).member;

@@ -91,14 +91,14 @@ describe.skipIf(requires({ ...labNeeds, release }))("the chart's objects", { tim
   }, timeout);
   afterAll(() => cleanup.run(), timeout);
 
-  it(`survive a replacing upgrade from ${release}`, async () => {
+  it(`keep the same cluster through a Helm upgrade from ${release} that replaces them`, async () => {
     await sh(install.replace('deploy/helm', `${old.tree}/deploy/helm`));
     first = await found('founder', old.hedgerow);
     await sh(`${install} ${force}`);
     await expectSameCluster();
   });
 
-  it('admit the critical pods only under the quota of the chart', async () => {
+  it('include the ResourceQuota without which Kubernetes refuses the critical pods', async () => {
     await eventually(`${kubectl} events | grep 'insufficient quota to match these scopes'`);
     await eventually(`${kubectl} get pods --output name | grep hedgerow-manager`);
   });
@@ -110,7 +110,7 @@ describe.skipIf(requires({ ...labNeeds, release }))("the chart's objects", { tim
     ['their deletion', `${kubectl} delete secret hedgerow-join hedgerow-authority`],
     [`a replacing rollback to ${release}`, `${helm} rollback hedgerow 1 ${force}; ${install}`],
     ['a reinstallation', `${helm} uninstall hedgerow --wait; ${install} ${force}`],
-  ])('survive %s', async (_, script) => {
+  ])('keep the same cluster through %s', async (_, script) => {
     await sh(script);
     await expectSameCluster();
   });

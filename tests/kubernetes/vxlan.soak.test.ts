@@ -70,7 +70,7 @@ describe.skipIf(requires(needs))('Kubernetes on two subnets', { timeout }, () =>
     expect(await lab().node('worker-1').sh(get('10.96.0.80'))).toBe(tunnel.addresses[0]);
   });
 
-  it("limits the port and probes the members with the pod's rights", async () => {
+  it("limits the tunnel's port to members, and doctor's probe works with only the pod's privileges", async () => {
     const rules = await lab().node('worker-1').sh('nft list ruleset inet');
     expect(rules).toMatch(/192\.0\.2\.2, 192\.0\.2\.3 } return.*udp dport 4710 /s);
     const report = await lab().eventually(`${hedgerowOn('worker-1')} doctor`);

@@ -54,7 +54,7 @@ it('whereabouts #176: a pod of the same name that took over keeps its address wh
   expect(node.held()).toEqual([`sandbox-2 ${address}`]);
 });
 
-it('whereabouts #207: a pod that starts after the list was made keeps its address', async () => {
+it('whereabouts #207: GC keeps the address of a pod that started after the runtime listed its attachments', async () => {
   const list = valid();
   const address = addressOf(await node.cni('ADD', 'new'));
   expect((await node.cni('GC', '', list)).ok).toBe(true);

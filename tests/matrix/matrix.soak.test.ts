@@ -93,7 +93,7 @@ async function expectDiagnosis({ members, server }: Site, row: Row): Promise<voi
   expect(code).toBe(1);
 }
 
-describe.skipIf(requires(needs))(`hosts set up by up, with MATRIX_SEED=${seed}`, () => {
+describe.skipIf(requires(needs))(`hosts that \`up\` set up carry traffic and recover from a breakage, with MATRIX_SEED=${seed}`, () => {
   let debian = '';
 
   beforeAll(async () => {

@@ -28,7 +28,7 @@ describe('the rows of the matrix', () => {
     expect(() => drawRows(Number('one'))).toThrow('MATRIX_SEED');
   });
 
-  it('reach all triples across seeds, except the two that flush the IPv6 rules of Docker', () => {
+  it("cover every combination of firewall, underlay and runtime across seeds, except two that flush Docker's IPv6 rules", () => {
     expect(combinations(draws.flat(), 'firewall', 'underlay', 'runtime')).toBe(4 * 6 * 3 - 2);
   });
 });

@@ -68,7 +68,7 @@ describe.skipIf(requires({ root: true, netns: true, binaries }))('DNS', { timeou
     await expect.poll(() => shellIn(a.host, 'iptables-save'), patience).toContain('MASQUERADE');
   });
 
-  it('works again after a ruleset is loaded whose rules have changed under their comments', async () => {
+  it('works again after a ruleset is loaded in which its rules have the right comments but the wrong content', async () => {
     // Some versions of nft print the offsets of these rules wrongly.
     const file = `${cluster.home}/misprinted.nft`;
     await shellIn(
@@ -136,7 +136,7 @@ describe.skipIf(requires({ root: true, netns: true, binaries }))('DNS', { timeou
     expect(await doctor(c)).toContain('a lookup in hedgerow.internal from this host failed');
   });
 
-  it("keeps a third host's clients with a stopped copy of a database, until it is removed", async () => {
+  it("does not move a third host's clients from a stopped database to another copy until the first is removed", async () => {
     const [, , c] = cluster.members;
     const restartAgent = (member: Member) =>
       restart(member, 'vxlan', '--forwarding', 'on', '--dns', 'on');

@@ -123,7 +123,7 @@ describe.skipIf(requires(needs))("the agent's firewall rules", () => {
       await inBoth('-F FORWARD');
     });
 
-    test('pools stay reachable without a tunnel, but an isolated pool with host-gw only from members', async () => {
+    test('other machines reach the pools without a tunnel, but with host-gw only members reach an isolated pool', async () => {
       await apply({ ...own, options: { routes: 'export', forwarding: 'on' } });
       await expectOpen(neighbour, db);
       await expectClosed(neighbour, storage);
@@ -182,7 +182,7 @@ describe.skipIf(requires(needs))("the agent's firewall rules", () => {
       }
     });
 
-    test("Docker's closed networks stay closed, also across hosts", async () => {
+    test("Docker's internal and no-ICC networks keep their restrictions, also across hosts", async () => {
       const close = (restriction: 'internal' | 'no-icc') =>
         apply({
           probeRoutes,

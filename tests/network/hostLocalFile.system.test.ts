@@ -21,7 +21,7 @@ const needs = {
 /** The settings that `up` writes. */
 const config = 'routes: vxlan\nforwarding: "on"\noffline-blocks: auto\npin-blocks: "on"\n';
 
-it.skipIf(requires(needs))('gives each host a /24, and containers ping across hosts', async () => {
+it.skipIf(requires(needs))('a host-local network with only ipam.type changed gives each host a /24, and containers ping across hosts', async () => {
   const cleanup = createCleanup();
   onTestFinished(() => cleanup.run());
   const lan = await createLan(cleanup);

@@ -76,7 +76,7 @@ describe.skipIf(requires({ root: true, netns: true, binaries }))('an isolated po
     for (const front of [frontA, frontB]) await expectSeparate(front, backA);
   });
 
-  test('refuses TCP at once, so that a client tries another address', async () => {
+  test('rejects TCP from another pool at once, so that the client can try another address', async () => {
     await shellIn(
       backB,
       "nft 'table inet silent { chain in { type filter hook input priority 0; tcp dport 80 drop; }; }'",

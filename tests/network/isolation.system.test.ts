@@ -137,7 +137,7 @@ describe.skipIf(requires({ root: true, netns: true, binaries }))('isolation', ()
     }
   });
 
-  test("the bridge is reachable only from containers if Docker's nftables backend leaves it unprotected", async () => {
+  test("if Docker's nftables rules accept all traffic to the bridge, still only the pools' containers reach it", async () => {
     // The last rule of Docker's chain for a bridge drops by default, and accepts with `nat-unprotected`.
     const docker = (verdict: string) =>
       shellIn(

@@ -123,7 +123,7 @@ describe.skipIf(requires(needs))('the firewall rules', { timeout: 120_000 }, () 
     expect(await settle(empty)).toBe(before);
   });
 
-  it('replace their copies from a ruleset that nft saved before a pool grew', async () => {
+  it('replace their outdated copies after nft loads a ruleset that was saved before a pool grew', async () => {
     const reboot = `nft list ruleset >${file}; nft flush ruleset; nft -f ${file}`;
     await sh(reboot);
     const before = await chains();

@@ -24,7 +24,7 @@ function block(page: string, start: string): readonly string[] {
   return found;
 }
 
-describe.skipIf(requires({ root: true, netns: true, binaries }))('a node run by the docs', () => {
+describe.skipIf(requires({ root: true, netns: true, binaries }))('a single node on which the documented commands are run', () => {
   const cleanup = createCleanup();
   let node: ShellHost;
   /** Values of the placeholders in commands. */
@@ -125,7 +125,7 @@ describe.skipIf(requires({ root: true, netns: true, binaries }))('a node run by 
     expect(said).toContain('needs no confirmation');
   });
 
-  it('starts with --adopt', async () => {
+  it("restarts without an alarm with the clone runbook's `agent --adopt`", async () => {
     await restart(block('docs/runbooks/clone.md', 'hedgerow agent --adopt'));
     expect(JSON.parse((await type(['hedgerow status --json']))[0] ?? '').alarms).toEqual([]);
   });

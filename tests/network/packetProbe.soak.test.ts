@@ -122,7 +122,7 @@ describe.skipIf(requires(needs))("doctor's packet probe", () => {
     expect(await faults()).toMatchObject([{ cause: 'no-default-route' }]);
   });
 
-  test('names the MTU to set', async () => {
+  test('advises a --tunnel-mtu value if large tunnel packets are dropped', async () => {
     await filter(b.host, 'input', 'udp dport 4710 meta length > 1400 drop');
     const expected = {
       cause: 'mtu',
@@ -148,7 +148,7 @@ describe.skipIf(requires(needs))("doctor's packet probe", () => {
     );
   });
 
-  test('accepts a host without a default route, and a member that is off', async () => {
+  test('reports no fault for a host without a default route, or for a member that is off', async () => {
     await shellIn(c.host, 'ip link set eth0 down');
     await shellIn(
       a.host,

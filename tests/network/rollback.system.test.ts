@@ -115,7 +115,7 @@ describe.skipIf(requires(needs))('the kernel state', () => {
     expect(await layout()).toBe(original);
   });
 
-  test('leaves room for a bridge that appears while the agent is down', async () => {
+  test("lets a bridge that is created while the agent is down get the traffic to the pool's unused addresses", async () => {
     await round(current);
     await sh(`ip link add hedgerow0 up type bridge; ip link add port master hedgerow0 up type veth
       ip address add 10.0.0.1/16 dev hedgerow0; ip address add fd00:a::1/64 dev hedgerow0`);

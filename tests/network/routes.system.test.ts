@@ -90,7 +90,7 @@ describe.skipIf(blocked)('host-gw routes', () => {
   test.each([
     ['10.0.9.1/32', '192.0.2.3'],
     ['fd00::9/128', '2001:db8::3'],
-  ])('to %s replace the route of 0.2.0, and yield to a local container', async (prefix, via) => {
+  ])("to %s replace the route that 0.2.0 wrote, and a local container's route takes precedence", async (prefix, via) => {
     const address = prefix.replace(/\/.*/, '');
     await ip(host, ['route', 'add', prefix, 'via', via, 'proto', `${routeProtocol}`]);
     wants([prefix, via]);

@@ -74,7 +74,7 @@ describe.skipIf(blocked)('routes: vxlan', () => {
     expect(await shellIn(a.host, `ip link show ${device}`)).toContain('mtu 1450');
   });
 
-  test('a packet to a free address does not return to the router', async () => {
+  test("a packet to a free address in the host's own space is dropped, not sent to the default router", async () => {
     const inBlock = pa.addresses.map((address) => address.replace(/\w+$/, '33'));
     for (const free of [...inBlock, await addressInReserve(a)])
       await expect(shellIn(a.host, `ip route get ${free}`)).rejects.toThrow(/Invalid argument/);
@@ -122,7 +122,7 @@ describe.skipIf(blocked)('routes: vxlan', () => {
     ).toContain(a.host.address);
   });
 
-  test("a drained host releases the tunnel's blocks with its last container, and still reaches containers", async () => {
+  test('a drained host releases the blocks of its tunnel addresses when its last container ends, and still reaches others', async () => {
     const { member, tunnel } = await statusOf(c);
     const order = (draining: readonly string[]) =>
       a.agent.ask<DrainReport>('/v1/drains', { draining, deleted: [] });

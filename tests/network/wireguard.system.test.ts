@@ -125,7 +125,7 @@ async function startCopy(site: Site, original: Member): Promise<void> {
 }
 
 describe.skipIf(blocked).concurrent('a router between the hosts', { timeout: 420_000 }, () => {
-  test('reads the payload of vxlan through every fault', async () => {
+  test('can read the payload of unencrypted vxlan during every fault, which shows that the capture works', async () => {
     const { readable, a } = await runFaults('vxlan');
     expect(readable).toEqual([
       'join',

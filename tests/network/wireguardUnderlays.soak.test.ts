@@ -63,7 +63,7 @@ describe.skipIf(requires({ root: true, netns: true, binaries }))('routes: wiregu
     expect(await site.sawPayload()).toBe(false);
   });
 
-  test('connects four hosts over IPv6 with an MTU of 1280, on the usual inner port', async () => {
+  test('carries large packets between four hosts over IPv6 with an MTU of 1280 and a custom --tunnel-port', async () => {
     const site = await Site.create(cleanup);
     const { router } = site.subnets;
     await runOn(router, 'nft add rule inet cloud forward ip6 daddr 2001:db8::/32 accept');

@@ -172,7 +172,7 @@ describe.skipIf(requires(needs))('pools by zone', { timeout: 180_000 }, () => {
       expect(stdout + stderr).toMatch(/serves only zone rack1.*upgrade that plugin/s);
     });
 
-  it('drain from a node that changes its zone, which stays ready', async () => {
+  it('move off a node that changes its zone as its addresses are released, and the node stays ready', async () => {
     await founder.node.json('pool', 'set', 'rack1', 'cooldown=0s');
     const address = addressOf(await call(one, 'ADD', 'kept'));
     const peer = await one.node.json('addr', 'add', 'peer', '--pool', 'rack1');
@@ -199,7 +199,7 @@ describe.skipIf(requires(needs))('pools by zone', { timeout: 180_000 }, () => {
     expect(warnings?.join()).toContain('no container gets an address here');
   });
 
-  it('stay with an heir in another rack until they have a member again', async () => {
+  it('stay unused at an heir in another rack until one of their zones has a member again', async () => {
     await two.agent?.kill();
     await until('the member is forgotten', () =>
       founder.node.json('forget', 'rack1-12', '--now', '--yes'),

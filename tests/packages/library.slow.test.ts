@@ -34,7 +34,7 @@ const [rangesExample = '', moreRanges = '', example = '', ...laterExamples] =
   examplesOf('docs/how-to/library.md');
 const [unitTest = ''] = examplesOf('docs/reference/library.md');
 
-it("the README's three peers get a range each, and have the same ones after the guide's further calls", async () => {
+it("the README's three peers get a range each, and have the same ranges when the program runs again", async () => {
   expect(examplesOf('README.md')).toEqual([rangesExample]);
   const start = async (program: string, secret: string) => {
     const words = ['-C', project, process.execPath, '--input-type=module', '-e', program];
@@ -62,7 +62,7 @@ const openEachKind = `const { createAgent, initCluster, openIpam, openRanges } =
   console.log((await createAgent({ stateDir: home + '/agent', runDir: home + '/run', listen })).error.message);`;
 
 it.skipIf(requires({ root: true }))(
-  'without /proc, both handles work, and createAgent names the cause',
+  'without /proc, openIpam and openRanges work, and createAgent says to mount it',
   async () => {
     const hidden = [
       'unshare',

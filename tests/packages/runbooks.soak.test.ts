@@ -44,7 +44,7 @@ test('without installed docs, a runbook keeps its path in the repository', () =>
   expect(runbookPath(runbook, join(top, 'elsewhere/lib'))).toBe(runbook);
 });
 
-test('the installed `hedgerow status` prints the full path', async () => {
+test("the installed `hedgerow status` prints the full path of an alarm's runbook", async () => {
   const runbook = 'docs/runbooks/dispute.md';
   const alarm = { code: 'dispute', message: 'granted twice', runbook };
   const status = {

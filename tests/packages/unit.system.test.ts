@@ -47,7 +47,7 @@ describe.skipIf(requires({ binaries: ['systemd-analyze'] }))('the systemd units'
   });
 
   it.each(Object.entries(worstExposures))(
-    '%s has an exposure of at most %f',
+    '%s has a `systemd-analyze security` exposure score of at most %f',
     async (unit, worst) => {
       const judge = ['security', '--offline=true', assetPath(unit)];
       const { stdout } = await mustRun('systemd-analyze', judge);

@@ -246,7 +246,7 @@ describe.skipIf(requires(needs))('hedgerow up and down', { timeout }, () => {
     await cedar.sh(`busybox ping -c 1 ${web}`);
   });
 
-  it('names a Docker container on its host, and says how to find it elsewhere', async () => {
+  it("shows a Docker container's name on its own host, and on another host the name or how to look it up", async () => {
     expect(await refusal(alder, 'hedgerow down --yes')).toMatch(/addresses: .*web/);
     expect(await alder.sh('hedgerow addr ls --name web')).toContain(web);
     expect(await alder.sh(`hedgerow addr show ${web}`)).toMatch(/pod +web.*not recorded/s);
@@ -340,7 +340,7 @@ describe.skipIf(requires(needs))('hedgerow up and down', { timeout }, () => {
 
   it('lets doctor check the DNS names of running containers', () => checkDoctor(birch));
 
-  it("removes all but the user's files, also after kills and on the last node", async () => {
+  it("down removes all but the user's files, also after it was killed midway and on the last node", async () => {
     // A leaving node would wait for the cooldown.
     await alder.sh('hedgerow pool set default rest=0s');
     await birch.sh('docker rm -f web; podman rm -f -t 0 web');
@@ -370,7 +370,7 @@ describe.skipIf(requires(needs))('hedgerow up and down', { timeout }, () => {
   });
 
   if (isSoak())
-    it('lists the zones, and refuses the networks of a former zone', async () => {
+    it('up lists the zones if --zone is missing, and refuses a new zone while networks of the old one exist', async () => {
       const pools = '--pool r1=10.1.0.0/16,zone=rack1 --pool r2=10.2.0.0/16,zone=rack2';
       expect(await refusal(birch, `rm ${conflist}; hedgerow up ${pools}`)).toMatch(
         /--zone ZONE.*rack1, rack2/,

@@ -71,7 +71,7 @@ describe.skipIf(requires(needs))(`three replicas under faults, with CHAOS_SEED=$
     expect(cluster.recording.problems).toEqual([]);
   });
 
-  it('are not linearizable without the quorum read', async () => {
+  it('fail the linearizability check if a mutant removes the quorum read', async () => {
     removeQuorumRead(cleanup, project);
     cluster = await createCluster(cleanup, project, seed);
     await startThree(cluster);
@@ -92,7 +92,7 @@ describe.skipIf(requires(needs))(`three replicas under faults, with CHAOS_SEED=$
     await restoreLeases(cluster);
   });
 
-  it('sync on another thread, also when they merge the write-ahead log', async () => {
+  it('do their disk syncs off the main thread, also when SQLite merges its write-ahead log', async () => {
     cluster = await createCluster(cleanup, project, seed);
     const leader = await startWithoutCallers(cluster, 1);
     // The agent's other writes still block, so wait for a series of calls without one.
@@ -106,7 +106,7 @@ describe.skipIf(requires(needs))(`three replicas under faults, with CHAOS_SEED=$
     await expect.poll(blockingSyncs, { timeout: 180_000 }).toBe(0);
   });
 
-  it('answer once two of three have synced, and no earlier', async () => {
+  it('confirm a name once two of three have synced it to disk, and no earlier', async () => {
     cluster = await createCluster(cleanup, project, seed);
     const leader = await startWithoutCallers(cluster, 3);
     leader.slowDisk.setDelay(hangMs);
@@ -117,7 +117,7 @@ describe.skipIf(requires(needs))(`three replicas under faults, with CHAOS_SEED=$
     expect(await namesAfterPowerCut(cluster)).toEqual(expect.arrayContaining(confirmed));
   });
 
-  it('lose a confirmed name if they vote before their sync', async () => {
+  it('lose a confirmed name in a power cut if a mutant makes them vote before their disk sync', async () => {
     skipSyncWait(cleanup, project);
     cluster = await createCluster(cleanup, project, seed);
     const leader = await startWithoutCallers(cluster, 1);

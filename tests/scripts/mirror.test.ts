@@ -51,13 +51,13 @@ describe.skipIf(requires({ binaries: ['apt-get'] }))('the Debian mirror', () => 
     ['debian', 'http://company.test/apt', 'trixie'],
     ['own', 'http://company.test/apt', 'bookworm bookworm-updates'],
     ['own', 'http://name:word@company.test/debian', 'stable'],
-  ])('is found beside a vendor before the first update: %s, %s', (name, uri, suites) => {
+  ])("is told apart from a vendor's apt source before the first `apt-get update`: %s, %s", (name, uri, suites) => {
     addSource('a-vendor', 'http://vendor.test/stable/debian');
     addSource(name, uri, suites);
     expect(findMirror()).toBe(`${uri}/`);
   });
 
-  it('is missing on Ubuntu, unless the variable names one', () => {
+  it('is not found on Ubuntu, unless HEDGE_DEBIAN_MIRROR names one', () => {
     addSource('ubuntu', 'http://mirror.test/ubuntu', 'noble noble-updates');
     addSource('vendor', 'http://vendor.test/deb', 'stable');
     expect(findMirror()).toBe(undefined);

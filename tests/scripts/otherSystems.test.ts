@@ -34,7 +34,7 @@ it("a Linux without Debian's tools can pack only the libraries", () => {
   expect(() => checkSystem('package', ['--help'])).not.toThrow();
 });
 
-it("vitest's configuration on Node 20 repeats the arguments for npm run vitest", () => {
+it('vitest on Node 20 fails, and prints the `npm run vitest` command with the same arguments', () => {
   expect(runWith('version', 'v20.20.2', 'vitest.config.ts', 'run', '-t', 'a b')).toMatchObject({
     status: 1,
     stderr: expect.stringContaining("npm run vitest -- run -t 'a b'"),

@@ -51,7 +51,7 @@ describe('the order of the system tier', () => {
       expect(startOrder(selected).toSorted()).toEqual(selected.toSorted());
   });
 
-  it('begins with the longest files, and keeps the heavy ones apart', () => {
+  it('begins with the slowest files, and never puts two CPU-heavy files in a row', () => {
     const order = startOrder(files);
     expect(order.slice(0, SLOWEST_FILES.length)).toEqual(SLOWEST_FILES);
     expect(order.filter((file) => CPU_HEAVY_FILES.includes(file))).toEqual(CPU_HEAVY_FILES);

@@ -8,12 +8,12 @@ it('a node gets a range while one of five is off, and has it after it boots alon
   expect(chosenBlocks.chosenWhileOneIsOff(testing)).toBe(undefined);
 });
 
-it('no node gets a range of one that was cut off and then forgotten', () => {
+it('no other node gets a range of a node that was cut off and then forgotten', () => {
   expect(chosenBlocks.chosenWhileCutOff(testing)).toBe(undefined);
 });
 
 const seeds = Array.from({ length: 100 }, (_, at) => at + 1);
 
-it.each(sample(seeds, 25))('ranges stay usable and apart under the faults of seed %i', (seed) => {
+it.each(sample(seeds, 25))('ranges stay usable and never overlap under the faults of seed %i', (seed) => {
   expect(chosenBlocks.chosenUnderFaults(testing, seed)).toBe(undefined);
 });

@@ -27,7 +27,7 @@ function cordonedCluster(seed: number) {
   return { cluster, staying, cordoned, draw };
 }
 
-it.each(sample(seeds, 15))('the loss of any one machine stops no other (seed %i)', (seed) => {
+it.each(sample(seeds, 15))('with cordoned nodes, all others still start containers after any one machine is lost (seed %i)', (seed) => {
   const { cluster, staying, cordoned, draw } = cordonedCluster(seed);
   for (const node of cluster.nodes) expect(guardianNames(node).split(' ')).toHaveLength(3);
   for (const node of draw(seed % 2 === 0 ? staying : cordoned)) testing.bury(node, 'die');
@@ -40,7 +40,7 @@ it.each(sample(seeds, 15))('the loss of any one machine stops no other (seed %i)
   expect(cluster.violation).toBeUndefined();
 });
 
-it.each(sample(seeds, 15))('cordoned nodes go in turn without a command (seed %i)', (seed) => {
+it.each(sample(seeds, 15))('cordoned nodes that are destroyed one after another are removed without an operator (seed %i)', (seed) => {
   const { cluster, staying, cordoned, draw } = cordonedCluster(seed);
   while (cordoned.length > 0)
     for (const node of draw(cordoned)) {

@@ -99,7 +99,7 @@ describe('the recovery steps', () => {
     expect(planOf(operator)).toEqual(['reconnect node-3', 'forget node-3']);
   });
 
-  it('start with a check of the others on a node that was forgotten while cut off', () => {
+  it('on a node that was forgotten while cut off, begin with a check of the other members', () => {
     const cluster = startCluster(3, 3);
     cluster.links.divide(new Set([nodeAt(cluster, 2)]));
     cluster.runUntil(cluster.nowMs + 2 * minute);

@@ -52,7 +52,7 @@ it('spares a running node that is cut off while another is destroyed', () => {
 
 const seeds = Array.from({ length: 60 }, (_, seed) => seed);
 
-it.each(sample(seeds, 15))('recovers from the random losses of seed %i', (seed) => {
+it.each(sample(seeds, 15))('the manager removes all randomly destroyed nodes, and the survivors get their space (seed %i)', (seed) => {
   const random = new Random(seed, 73);
   const cluster = busyCluster(seed, 2 + random.below(7));
   const left = [...cluster.nodes];

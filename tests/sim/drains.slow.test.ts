@@ -85,7 +85,7 @@ it("a draining node grants a zone's space only within that zone", () => {
   expect(cluster.nodes.map(holdingUses)).toEqual(['', '', '', 'reserve']);
 });
 
-it('a sticky address follows its name at once, after the drained machine is off', () => {
+it("a sticky address moves to its container's new node at once, although the drained machine is already off", () => {
   const sticky = { ...pool, prefix: '10.96.0.0/27', blockLength: 32, stickyMs: 60 * minute };
   const cluster = drainCluster(testing, 4, { pools: [sticky], checkers: testing.allCheckers });
   const [node, next] = [nodeAt(cluster, 3), nodeAt(cluster, 1)];
@@ -121,7 +121,7 @@ it('a hold-down passes to the next heir when a drained heir is forgotten', () =>
 });
 
 it.each([true, false])(
-  'force-forget ends a hold-down only if allDestroyed (%s)',
+  'a force-forget ends an inherited hold-down only with allDestroyed (set: %s)',
   (allDestroyed) => {
     const cluster = drainCluster(testing, 4);
     const [last, heir] = [nodeAt(cluster, 0), nodeAt(cluster, 2)];

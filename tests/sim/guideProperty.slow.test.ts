@@ -36,12 +36,12 @@ async function runGuide(search = '', replacement = ''): Promise<RunResult> {
   return run(process.execPath, flags, { timeoutMs });
 }
 
-describe("the guide's property", { timeout: timeoutMs }, () => {
-  it('kills the mutant at its first wrong address', async () => {
+describe("the simulator guide's fast-check property, on a mutant that duplicates addresses", { timeout: timeoutMs }, () => {
+  it('fails at the first address that the mutant allocates wrongly', async () => {
     expect((await runGuide()).stderr).toMatch(/S[14] is broken/);
   });
 
-  it('reaches the duplicate if it tolerates an address in a foreign block', async () => {
+  it("reports the duplicate address if it is told to tolerate addresses in another node's block", async () => {
     const { stderr } = await runGuide('shrink:', "tolerated: ['S4'], shrink:");
     expect(stderr).toMatch(/S1 is broken.* is live on n\d and on n\d/s);
   });

@@ -17,11 +17,11 @@ function whyStaying(node: testing.SimNode): unknown {
   return waitingOf(...knowledgeOf(node)).find(({ code }) => code === 'leaving');
 }
 
-it.each(Object.entries(leaveSituations))('a leave ends in the situation %s', (_, play) => {
+it.each(Object.entries(leaveSituations))('a leave completes in the situation %s', (_, play) => {
   expect(play(testing)).toBe(undefined);
 });
 
-it('a leave names a dead member that it guards, and ends once that is forgotten', () => {
+it('a leaving guardian reports the dead member that it waits for, and finishes once that member is forgotten', () => {
   const cluster = startCluster(testing, 1, 4);
   const [leaver, dead] = [nodeAt(cluster, 1), nodeAt(cluster, 3)];
   kill(testing, [dead]);
@@ -36,7 +36,7 @@ it('a leave names a dead member that it guards, and ends once that is forgotten'
   expect([leaver.buriedBy, cluster.violation]).toEqual(['left', undefined]);
 });
 
-it('a leave names a running member that does not replace it as a guardian', () => {
+it('a leaving guardian reports a running member that does not replace it', () => {
   const cluster = startCluster(testing, 1, 4);
   const [leaver, stuck] = [nodeAt(cluster, 1), nodeAt(cluster, 3)];
   dropInputs(stuck, (input) => {
@@ -48,7 +48,7 @@ it('a leave names a running member that does not replace it as a guardian', () =
   expect(whyStaying(leaver)).toMatchObject({ cause: 'needed', args: { member: stuck.member } });
 });
 
-it('a leave names a forgotten member whose space is stranded, and ends with the advice of another node', () => {
+it("a leaving node reports a forgotten member whose heir died, and finishes once another node's advice is followed", () => {
   const { cluster, leaver, forgotten } = heirDies(testing, (heir, { member }) =>
     heir.cluster.nodes.slice(1).some(({ replica }) => replica?.registers.isGone(member)),
   );

@@ -47,7 +47,7 @@ it.each([1, 2, 3])('offline blocks scale with the containers of %i rebooting nod
 });
 
 it.each([2, 3])(
-  'one of %i nodes boots alone, keeps an unused static block closed, and says why',
+  'one of %i nodes that boots alone does not open an unused block of the static area, and says why',
   (nodes) => {
     const block = '10.96.3.0/26';
     const pools = [

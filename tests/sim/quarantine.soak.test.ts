@@ -98,7 +98,7 @@ describe.each(rows)('a member that is $name, $when', ({ way, when }) => {
   }
 });
 
-it('a block that is withdrawn after a clone wrote the register stays open there, because the clone may use it', () => {
+it('a withdrawn block stays open in a register that a clone has written, because the clone may use it', () => {
   const way = quarantineCauses.find(({ name }) => name.startsWith('cloned')) as QuarantineCause;
   const world = befallen(way, 'while it runs', { live: many });
   const { victim, cluster } = world;

@@ -6,7 +6,7 @@ import { Cluster, type SimNode } from '@hedgerow/core/testing';
 import { expect, it } from 'vitest';
 import { registerBytes } from '../../bench/registerBytes.ts';
 
-it('a register write has the same size after grants with 1,000 members as after none', () => {
+it('the messages of a register write are no larger after grants with 1,000 members than after none', () => {
   const [none, many] = [registerBytes(20, 0), registerBytes(20, 1000)];
   expect(many.ask).toBe(none.ask);
   expect(many.answer).toBe(none.answer);

@@ -14,7 +14,7 @@ async function failure(one: Mutant): Promise<string | undefined> {
   return (await kill(one, { firstSeed: 0, maxSeeds: 0, nodes: 0, shrinkRuns: 0 })).message;
 }
 
-describe('regressions', () => {
+describe('the mutants that reintroduce fixed bugs', () => {
   it('have different names, and a test or a situation each', () => {
     expect(new Set(regressions.map(({ name }) => name)).size).toBe(regressions.length);
     expect(regressions.filter(({ test, situation }) => !test && !situation)).toEqual([]);

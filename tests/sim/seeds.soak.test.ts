@@ -61,7 +61,7 @@ describe('the real run directory under the simulator', () => {
     expect(run(realEvery).hash).toBe(run(realEvery).hash);
   });
 
-  it('fails the checker of S5 if it loses its claims when the agent restarts', () => {
+  it('fails the check that allocations survive a crash (S5) if it loses its claims when the agent restarts', () => {
     const forgetful: typeof claimsRunDir = (...parts) => {
       const real = claimsRunDir(...parts);
       const started = real.agentStarted.bind(real);

@@ -109,7 +109,7 @@ it('the name log forms no majority of a restored voter and two that lag', () => 
   ]);
 });
 
-it('the name log serves again after --alone if a voter with a moved disk waits for a dead one', () => {
+it("--alone restores the name log's service when a voter whose disk was moved waits for a dead voter", () => {
   const cluster = play(3, [at(200, 'dieBeyond', { node: 2 }), at(210, 'moveDisk')]);
   expect(linesWith(cluster, /with --alone/)).toHaveLength(1);
 });
@@ -123,7 +123,7 @@ it('the name log reports a loss when the majority that had the latest names is f
   play(5, actions, ['S23: a majority of the voters was lost']);
 });
 
-it('the name log reports a loss when one of two voters was forgotten unawares, and outlives all others', () => {
+it('the name log reports a loss if its only survivor is one of two voters, and was forgotten while cut off', () => {
   const actions = [
     at(0, 'twoVoters'),
     at(50, 'partition', { apart: [1], lastsMs: 200_000 }),

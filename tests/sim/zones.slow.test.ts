@@ -53,7 +53,7 @@ it('the founder grants 12 pools to their zone without pausing between pools', ()
   expect(cluster.violation).toBe(undefined);
 });
 
-it('a whole pool moves to its zone in spite of a quota, with its static area and its growth', () => {
+it('a whole pool moves to its zone in spite of a quota, including its static area and space added later', () => {
   const spare = { name: 'spare', prefix: '10.96.0.0/24', ...layout };
   const cluster = zoned(3, { quota: 25, static: ['10.96.0.32/27'] }, { spare });
   expect(owned(cluster)).toEqual({ 'zone-1': 64 });
@@ -91,7 +91,7 @@ it("an heir returns a forgotten member's blocks to their zone only after the hol
   expect(owned(cluster)).toEqual({ 'zone-1': 64 });
 });
 
-it('a node does not report a pool as full while a block drains in another zone', () => {
+it("a node does not report a pool as full while a block is still in use in the pool's former zone", () => {
   const cluster = zoned(3, { prefix: '10.96.0.0/29' });
   nodeAt(cluster, 1).containers.add();
   rezone(cluster, 'zone-0');

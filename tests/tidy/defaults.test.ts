@@ -149,7 +149,7 @@ const rows: Readonly<Record<string, Readonly<Record<string, readonly Value[]>>>>
 
 describe.each(Object.entries(rows))('the tables of %s', (page, expected) => {
   it.each(Object.entries(expected))(
-    'state the values of the code in the row %s',
+    'give the same figures as the code in the row %s',
     (start, values) => {
       const row = read(page)
         .split('\n')

@@ -96,7 +96,7 @@ const released: Readonly<Record<string, readonly string[]>> = {
 };
 
 it.each(Object.entries(released))(
-  'the released link docs/%s leads to its steps',
+  'the link docs/%s, which a release prints, still leads to the section with its steps',
   (link, phrases) => {
     const text = sectionAt(`docs/${link}`)?.replaceAll(/\s+/g, ' ') ?? '';
     expect(phrases.filter((phrase) => !text.includes(phrase))).toEqual([]);

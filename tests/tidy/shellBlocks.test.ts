@@ -65,7 +65,7 @@ it.each([
 });
 
 it.each(Object.entries(documentedCommands))(
-  'the package tests find their commands: %s',
+  'the docs still have the commands that the package tests run: %s',
   (_, commands) => {
     expect(commands.join('\n')).toContain('hedgerow');
   },

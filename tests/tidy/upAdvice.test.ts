@@ -30,13 +30,13 @@ function textsOf<Codes>(catalogue: Catalogue<Codes>, examples: Examples<Codes>):
   return texts;
 }
 
-it('no alarm or waiting entry advises a command beneath up', () => {
+it('on a host that `up` set up, no alarm or waiting entry advises low-level commands such as init or join', () => {
   const texts = [...textsOf(alarms, alarmExamples), ...textsOf(waitingCatalogue, waitingExamples)];
   expect(texts.join()).toContain('hedgerow down --force');
   expect(texts.filter(isForOtherHosts)).toEqual([]);
 });
 
-it('no recovery step advises a command beneath up', () => {
+it('on a host that `up` set up, no recovery step advises low-level commands such as init or join', () => {
   const context = { nameOf: String, isOperator: true, hasUp: true, holdDownMs: 60_000 };
   const texts = (Object.keys(recoveryActions) as RecoveryAction[])
     .map((action) => recoveryStep({ action, members: ['birch'] }, context))
@@ -44,7 +44,7 @@ it('no recovery step advises a command beneath up', () => {
   expect(texts.filter(isForOtherHosts)).toEqual([]);
 });
 
-it('an alarm still counts the addresses in use', () => {
+it('the `forgotten` alarm still counts the addresses in use when it advises `hedgerow down`', () => {
   const { message } = adviceForUp({ code: 'forgotten', cause: 'forgotten', args: { inUse: 3 } });
   expect(message).toMatch(/hedgerow down.*in use here: 3$/);
 });

@@ -120,7 +120,7 @@ describe.skipIf(requires({ ...needs, binaries }))('Compose projects on two hosts
     await expect(served(startClient('shop', 'plain', '?bare'))).resolves.toBeUndefined();
   });
 
-  it('reach their own db once both have one', async () => {
+  it('each reach their own db once two projects have a service of that name', async () => {
     shop = { proxy: startClient('shop', 'proxy'), plain: startClient('shop', 'plain') };
     wiki = { proxy: startClient('wiki', 'proxy'), plain: startClient('wiki', 'plain') };
     // From now on, requests for the bare name may fail, but must not arrive at the wiki.
@@ -146,7 +146,7 @@ describe.skipIf(requires({ ...needs, binaries }))('Compose projects on two hosts
     for (const server of site.servers) expect(await warnings(server)).not.toMatch(/^in \S+-web-1/m);
   });
 
-  it('still count as users of the short name db while Docker is stopped, as in a shutdown', async () => {
+  it("still appear in the warning about the short name db while their host's Docker is stopped", async () => {
     await alder.sh('systemctl stop docker.socket docker');
     await expect.poll(() => birch.sh('hedgerow names')).not.toContain('alder');
     expect(await birch.sh('hedgerow status')).toMatch(/"db".*project shop \(on [^)]*alder/);
@@ -165,13 +165,13 @@ describe.skipIf(requires({ ...needs, binaries }))('Compose projects on two hosts
     await served(shop.proxy, shop.plain, wiki.proxy, wiki.plain);
   });
 
-  it('recover from a power cut of the applications, while nginx runs on', async () => {
+  it("recover from a power cut of the backends' host, while nginx keeps running on the other", async () => {
     await cutPower(birch);
     await powerOn(birch);
     await recovered();
   });
 
-  it('recover from redeploys, during which only the wiki has a db', async () => {
+  it('recover from redeploys, during which one project has no db and another has one', async () => {
     await compose(alder, 'shop', 'rm -sf db');
     await compose(birch, 'wiki', 'up -d --force-recreate app db');
     await served(wiki.proxy, wiki.plain);
@@ -269,7 +269,7 @@ describe.skipIf(requires({ ...needs, binaries }))('Compose projects on two hosts
     expect(guide.untyped()).toEqual([]);
   });
 
-  it("get their own host's copy of a service with a volume, in Docker and Podman", async () => {
+  it('resolve a service that has a volume and runs on both hosts to the local copy, in Docker and Podman', async () => {
     // Only one copy of each has the volume, so that each runtime must report it.
     const start = (runtime: string, name: string, options = ''): string =>
       `${runtime} run -d --name ${name}-$(hostname) --network hedgerow --network-alias ${name} ${options} busybox httpd -f`;
@@ -296,7 +296,7 @@ describe.skipIf(requires({ ...needs, binaries }))('Compose projects on two hosts
     ['docker', 'ledger', 0],
     ['podman', 'queue', 1],
   ])(
-    'stay with a stopped %s copy through a restart of the agent, until it is removed',
+    'do not fail over from a stopped %s copy of such a service until it is removed, even after an agent restart',
     async (runtime, name, at) => {
       const server = site.servers[at] as Server;
       const container = `${name}-${server.name}`;

@@ -15,7 +15,7 @@ import { compose } from './projects.ts';
 /** The commit of 0.5.0, the last release that reports no copies. */
 const oldRelease = '91b56d35';
 
-describe.skipIf(requires({ ...needs, release: oldRelease }))('a client on a third host', () => {
+describe.skipIf(requires({ ...needs, release: oldRelease }))('a client of a database with a volume, on a third host', () => {
   const cleanup = createCleanup();
   let alder: Server;
   let birch: Server;
@@ -68,13 +68,13 @@ describe.skipIf(requires({ ...needs, release: oldRelease }))('a client on a thir
 
   afterAll(() => cleanup.run());
 
-  it('stays with its copy when a second one starts', async () => {
+  it('keeps using the first copy of the database when a second one starts', async () => {
     await expectOnlyBirch();
     await startCopy(alder);
     await expectAdvice('shop-db-1 on alder, shop-db-1 on birch');
   });
 
-  it('stays with a stopped copy on a host of 0.5.0, also through its own reboot', async () => {
+  it("does not fail over when its copy stops on a host that runs 0.5.0, even after the client's host reboots", async () => {
     await compose(birch, 'shop', 'stop db');
     await expectAdvice('On birch, run "docker start shop-db-1"');
     await cedar.reboot();
@@ -83,7 +83,7 @@ describe.skipIf(requires({ ...needs, release: oldRelease }))('a client on a thir
     await expectOnlyBirch();
   });
 
-  it('stays through a reboot of that host, and its upgrade', async () => {
+  it("keeps using its copy when that copy's host reboots and is upgraded", async () => {
     await birch.reboot();
     await expectOnlyBirch();
     const copy = '"$@" dd of=/root/new.deb bs=1M <"$0"';
@@ -92,7 +92,7 @@ describe.skipIf(requires({ ...needs, release: oldRelease }))('a client on a thir
     await expectOnlyBirch();
   });
 
-  it('stays while Compose recreates the copy, and while Docker is late after a power cut', async () => {
+  it('does not fail over while Compose recreates its copy, or while Docker starts late after a power cut', async () => {
     await compose(birch, 'shop', 'up -d --force-recreate db');
     await expectOnlyBirch();
     await birch.sh('systemctl mask docker.service; sync');
@@ -103,7 +103,7 @@ describe.skipIf(requires({ ...needs, release: oldRelease }))('a client on a thir
     await expectOnlyBirch();
   });
 
-  it('moves to the other copy once its own is removed', async () => {
+  it('fails over to the other copy once its own is removed', async () => {
     await compose(birch, 'shop', 'rm -sf db');
     await expect.poll(answers).toMatch(/on-alder$/);
   });

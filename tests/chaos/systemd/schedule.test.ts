@@ -8,7 +8,7 @@ describe('the default seed of the systemd chaos test', () => {
   const outages = faults.filter((fault) => 'boots' in fault);
   const loneBoots = outages.filter(({ gapMs }) => gapMs > 0).map(({ boots }) => boots[0]);
 
-  it('has three hosts that must start their containers alone', () => {
+  it('draws three hosts with the default settings', () => {
     expect([hosts, settings]).toEqual([3, 'defaults']);
   });
 

@@ -44,7 +44,7 @@ describe('checkpoint voting', () => {
       { needsSupport: false, unlocks: 'once beaten' },
     ],
   ];
-  it.each(variants)('with %s ends in a %s', (_, problem, voters, rounds, change) => {
+  it.each(variants)('with the weakened rule "%s" ends in a %s', (_, problem, voters, rounds, change) => {
     const found = exploreVoting({ ...votingRules, ...change }, { voters, rounds }, [problem]);
     expect(found.problem).toBe(problem);
   });

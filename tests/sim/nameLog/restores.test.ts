@@ -26,8 +26,8 @@ function forked(others: number) {
   return { world, a, b, allocate, release, heal };
 }
 
-describe('a restored member with the longer history', () => {
-  it.each([1, 2])('yields to %i others, and discards nothing if it only read', (others) => {
+describe('a member that was restored from a backup, and whose fork of the name log is the longer one', () => {
+  it.each([1, 2])('adopts the history of %i other members, and discards no name if it only served reads', (others) => {
     const { a, allocate, heal } = forked(others);
     heal();
     expect([allocate(a, 'phone'), allocate(a, 'laptop')]).toEqual(['10.0.0.4', '10.0.0.3']);
@@ -65,7 +65,7 @@ describe('a restored member with the longer history', () => {
   });
 });
 
-describe('a voter that returns with a lower index', () => {
+describe('a voter whose disk was rolled back', () => {
   it('forms no majority with a peer that stored its mark', () => {
     const { world, a, b, c, allocate } = cluster(3);
     const backup = new Map(b.disk);
@@ -96,8 +96,8 @@ describe('a voter that returns with a lower index', () => {
   });
 });
 
-describe('a copied store', () => {
-  it.each([1, 2, 3, 6])('serves again after all %i members have moved', (members) => {
+describe('a replica whose database was copied or moved', () => {
+  it.each([1, 2, 3, 6])('serves again after the databases of all %i members were moved', (members) => {
     const { world, a, allocate } = cluster(members);
     allocate(a, 'x');
     for (const machine of world.machines) machine.restore(machine.disk, 'files');
@@ -158,7 +158,7 @@ describe('a copied store', () => {
   });
 });
 
-describe('the revision of a lost update matches no later update', () => {
+describe('a revision from a lost update is refused as ifRevision', () => {
   function update(world: World, on: Machine, value: string, ifRevision?: number) {
     return world.ask(on, { type: 'update', name: 'desktop', poolCount: 1, value, ifRevision });
   }

@@ -118,7 +118,7 @@ describe('the cluster', () => {
     expect(world.run(10_000, () => b.status()?.voters.length === 4)).toBe(true);
   });
 
-  it('lets one of three voters leave while another is off, and takes that one back', () => {
+  it('lets one of three voters leave while another is off, and makes that one a voter again when it returns', () => {
     const { world, a, b, allocate } = cluster(3);
     const off = world.machines.slice(2);
     for (const machine of off) machine.crash();

@@ -114,7 +114,7 @@ it('an agent speaks two protocol versions at once, and withholds a new message f
   expect(a.transport.stats().dropped).toBe(1);
 });
 
-it('moves to the new version when the peer comes back upgraded', async () => {
+it('an agent switches to the newer protocol version when its peer reconnects after an upgrade', async () => {
   const [a, before] = [await upgraded(1), await released(2)];
   await connect(a, before);
   await before.transport.stop();

@@ -122,7 +122,7 @@ describe('a joining node', () => {
     silent.close();
   });
 
-  it('is not deceived by a member with a false genesis', async () => {
+  it('fails with not-hedgerow if the member that it dials presents a forged genesis', async () => {
     const byzantine = await startPeer(1, { genesis: bytes('forged') });
     expect(await join(byzantine.transport.addresses())).toMatchObject({
       error: { code: 'not-hedgerow', isUnheard: true },

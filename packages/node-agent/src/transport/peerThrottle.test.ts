@@ -20,7 +20,7 @@ function paced(cost: { ms: number; cpuMs: number; syncs: number }) {
   };
 }
 
-it('a peer that keeps the node busy for long gets a fifth of its time, also on a new stream', () => {
+it("a peer that keeps the node busy is limited to a fifth of the node's time, even if it opens a new stream", () => {
   const send = paced({ ms: 100, cpuMs: 100, syncs: 0 });
   expect(send('busy', 101)).toBe(0);
   send('busy', 100);
@@ -28,7 +28,7 @@ it('a peer that keeps the node busy for long gets a fifth of its time, also on a
   expect(send('other', 100)).toBe(0);
 });
 
-it("does not charge a peer for this node's slow disk", () => {
+it("a peer is not throttled for the time that this node's slow disk takes", () => {
   expect(paced({ ms: 500, cpuMs: 2, syncs: 1 })('owner', 10_000)).toBe(0);
 });
 

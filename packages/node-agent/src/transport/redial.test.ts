@@ -75,7 +75,7 @@ describe('the redialer', () => {
   it.each([
     [500, 4],
     [minute, 2],
-  ])('after a stall of %i ms, runs only %i dials at once', async (delayMs, most) => {
+  ])('after an event loop stall of %i ms, runs only %i dials at once', async (delayMs, most) => {
     vi.spyOn(loopDelays, 'within').mockReturnValue([delayMs]);
     const { connected, redialer, mostAtOnce } = world((address) => `member-${address}`);
     for (let n = 0; n < 20; n += 1) redialer.addBootstrap(`${n}`, undefined);
@@ -158,7 +158,7 @@ describe('the redialer', () => {
     ['answer', 200, (address: string) => `member-${address}`],
     ['do not answer', 64, () => 'refused'],
   ])(
-    'dials new members on demand: if they %s, %i of them in five seconds',
+    'limits on-demand dials: if the members %s, it dials %i of them in five seconds',
     async (_, count, end) => {
       const { attempts, redialer } = world(end);
       redialer.start();
@@ -232,7 +232,7 @@ describe('the redialer', () => {
     redialer.stop();
   });
 
-  it('dials a contact only while a member is missing, and reaches it once beside other peers', async () => {
+  it('dials a contact address only while a member is missing, and not again after it answered while peers remain', async () => {
     let dials = 0;
     const { connected, redialer } = world((address) => {
       if (address !== place) return 'refused';
@@ -258,7 +258,7 @@ describe('the redialer', () => {
     redialer.stop();
   });
 
-  it('dials the contact of a missing member although all its own peers are connected', async () => {
+  it("dials a missing member's contact address even if all of this node's chosen peers are connected", async () => {
     const { connected, redialer } = world(() => 'member-z');
     connected.add('member-y');
     redialer.setMembers(new Map([['member-y', ['/at/member-y']]]));
@@ -272,7 +272,7 @@ describe('the redialer', () => {
   it.each([
     ['refused', 0],
     ['wrong-key', 1],
-  ])('after the fault %s, lists %i contacts', async (fault, count) => {
+  ])('after the dial of a contact address fails with %s, lists %i such addresses in its status', async (fault, count) => {
     const { redialer } = world(() => fault);
     redialer.setContacts(new Map([[place, 'member-z']]));
     redialer.start();

@@ -40,7 +40,7 @@ it('an isolated node of a small cluster redials within seconds, even after ten m
   expect(await lastPause(2, 0, 'no-answer')).toBe(8);
 });
 
-it('a node redials only every 30 s if many members are unreachable, one is connected, or the key is wrong', async () => {
+it('the redial pause grows to 30 s if many members are unreachable, a peer is connected, or the key is wrong', async () => {
   expect(await lastPause(20, 0, 'no-answer')).toBe(30);
   expect(await lastPause(2, 1, 'no-answer')).toBe(30);
   expect(await lastPause(1, 0, 'wrong-key')).toBe(30);
