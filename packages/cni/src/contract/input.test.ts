@@ -14,7 +14,7 @@ describe('standard input', () => {
     ['{', '6: standard input is not JSON'],
     ['[]', '6: standard input is not a JSON object'],
     ['null', '6: standard input is not a JSON object'],
-  ])('%o reads as %o', (text, expected) => {
+  ])('with the text %o gives the configuration or error %o', (text, expected) => {
     expect(outcomeOf(readConfig(createTestPort({}, text)))).toEqual(expected);
   });
 
@@ -82,7 +82,7 @@ describe('ipam.runDir', () => {
     ['/srv/../etc', wrong],
     ['/srv/.', wrong],
     ['/srv//pods', wrong],
-  ])('with the value %o reads as %o', (runDir, expected) => {
+  ])('with the value %o gives the path or error %o', (runDir, expected) => {
     expect(outcomeOf(readRunDir({ ipam: { runDir } }))).toBe(expected);
   });
 

@@ -8,7 +8,7 @@ test.each(['', '0.2.0', '1.0', '1.1.1', 'v1.0.0', ' 1.0.0'])(
   },
 );
 
-test('the supported CNI versions are in ascending order, which atLeast follows', () => {
+test('the supported CNI versions are listed in ascending order, and atLeast compares them in that order', () => {
   expect(supportedVersions.every(isSupported)).toBe(true);
   expect(supportedVersions.at(-1)).toBe(newestVersion);
   const since = supportedVersions.filter((version) => atLeast(version, '0.4.0'));

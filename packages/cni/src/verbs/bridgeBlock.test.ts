@@ -14,7 +14,7 @@ function bridgedNode(): TestNode {
   return node;
 }
 
-test('a bridge stays in the block of its gateway, also after that was full', () => {
+test("a bridge that is the gateway gets addresses only from its gateway's block, even when that block is full", () => {
   const node = bridgedNode();
   for (const last of [10, 11, 12, 13, 14])
     expect(ips(add(node, `c${last}`, ipam, bridge))).toEqual([`10.9.0.${last}/29`]);
@@ -24,7 +24,7 @@ test('a bridge stays in the block of its gateway, also after that was full', () 
 });
 
 test.each([{ type: 'ptp' }, { bridge: 'cni1' }, { isGateway: false }, { forceAddress: true }])(
-  'a network with %j uses any block',
+  "a network with %j is not limited to the block of the existing bridge's gateway",
   (change) => {
     expect(ips(add(bridgedNode(), 'c', ipam, { ...bridge, ...change }))).toEqual(['10.9.0.2/29']);
   },

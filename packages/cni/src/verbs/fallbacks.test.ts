@@ -92,7 +92,7 @@ test.each([
 test.each([
   ['', /^pool full: .* pool lan on any host, and no address was available in pool first$/],
   [',sticky=1h', /pool lan .* pool first .*just released takes about 2 s/],
-])('a failed ADD names every pool that it tried (pool first%s)', (sticky, message) => {
+])('a failed ADD names both the pool and the fallback pool that it tried (first%s)', (sticky, message) => {
   const node = createTestNode();
   publishPool(node.files, node.place, must(parsePoolSpec(`first=10.9.0.0/24${sticky}`)), 0);
   node.onSleep = () => {

@@ -54,7 +54,7 @@ describe.each([
   ['single-address blocks', true],
   ['larger blocks', false],
 ])('sticky pools with %s', (_, isSingle) => {
-  test("ADD prefers a free fallback address to another name's sticky one, and then takes those in pool order", () => {
+  test("ADD prefers a free fallback address to other names' sticky addresses, which it then takes in pool order", () => {
     const { start, stop } = stage(isSingle);
     const [one, two] = [start('1', 'db-0'), start('2', 'db-1')];
     stop('2');
@@ -65,7 +65,7 @@ describe.each([
     expect([start('6', 'new-0'), start('7', 'new-1')]).toEqual([two, '10.2.0.4']);
   });
 
-  test('a name keeps its address in the fallback while the first pool has room, until it expires', () => {
+  test('a name keeps its sticky address in the fallback pool until it expires, even if the first pool has room', () => {
     const { node, start, stop } = stage(isSingle);
     for (const id of ['1', '2']) start(id, `web-x7k2${id === '1' ? 'p' : 'q'}`);
     const own = start('3', 'db-0');
@@ -76,7 +76,7 @@ describe.each([
     expect(start('5', 'db-0')).toMatch(/^10\.1\./);
   });
 
-  test('a name that moved out of a disabled pool keeps its later address', () => {
+  test('a name that moved to the fallback pool keeps that address when its first pool is enabled again', () => {
     const { set, start, stop } = stage(isSingle);
     start('1', 'db-0');
     stop('1');
@@ -91,7 +91,7 @@ describe.each([
     ['any address', {}, {}],
     ['an address outside the first one', { exclude: ['10.1.0.4'] }, {}],
     ['a requested address', {}, { args: { cni: { ips: ['10.1.0.5'] } } }],
-  ])('a second container of one name gets %s, and the name keeps its own', (_, keys, more) => {
+  ])('a second running container of the same name gets %s, and the name keeps its sticky address', (_, keys, more) => {
     const { node, start, stop } = stage(isSingle);
     const own = start('1', 'db-0');
     const beforeMs = node.clock.passedMs;
@@ -117,7 +117,7 @@ describe.each([
     ['its pod name', {}, false],
     ['its stickyName', { stickyName: 'fixed' }, false],
     ['its pod name, after an ADD of the last release', {}, true],
-  ])('a running container keeps its address by %s when sticky is turned on', (_, keys, isOld) => {
+  ])("when sticky is turned on, a running container's address is bound to %s", (_, keys, isOld) => {
     const { node, set, start, stop } = stage(isSingle, 'sticky=0s');
     const own = start('1', 'db-0', { ...chain, ...keys });
     const ending = node.files.tree().find((path) => path.includes('eeee.end')) ?? '';
@@ -162,7 +162,7 @@ test('ADD asks the agent only for free addresses, not sticky ones, while a fallb
 });
 
 describe('a sticky name whose address another node owns', () => {
-  test('waits for that address of a fallback pool, although the first pool has room', () => {
+  test('waits for that address in the fallback pool, although the first pool has room', () => {
     const { node, open, list, start } = stage(true);
     list('b', '10.2.0.9', 'released');
     node.onSleep = () => open('b', 9);

@@ -22,7 +22,7 @@ describe("host-local's subnet and ranges", () => {
     expect(call('CHECK').answer?.code).toBe(104);
   });
 
-  test('each set supplies one address, with subnet first and each gateway only in its own range', () => {
+  test('the subnet and then each range set supply one address each, with the gateway of their own range', () => {
     const node = createTestNode(ipv4Block, ipv6Block, '10.9.0.8/29');
     const six = { name: 'six', prefix: 'fd00::/64', blockLength: 126, gateway: 'fe80::1' };
     publishPool(node.files, node.place, { ...six, subnet: 'pool' }, 30_000);
@@ -34,7 +34,7 @@ describe("host-local's subnet and ranges", () => {
     ]);
   });
 
-  test('a set allocates within the bounds of its ranges, and uses its pools in turn', () => {
+  test('a range set allocates only within the bounds of its ranges, and moves to its next pool when they are full', () => {
     const node = createTestNode(ipv4Block, '10.9.0.8/29');
     const set = [
       { subnet, rangeEnd: '10.244.0.4' },
@@ -54,7 +54,7 @@ describe("host-local's subnet and ranges", () => {
     expect(ips(request('10.244.0.7'))).toEqual(['10.244.0.7/16']);
   });
 
-  test('a network keeps its subnet after the pool has grown', () => {
+  test('a network allocates only within its configured subnet after the pool has grown beyond it', () => {
     const node = createTestNode(ipv4Block, '10.245.0.4/30');
     const pool = { name: 'default', prefix: '10.244.0.0/15', blockLength: 30, grownFrom: [subnet] };
     publishPool(node.files, node.place, { ...pool, subnet: 'pool' }, 30_000);
@@ -76,13 +76,13 @@ describe("host-local's subnet and ranges", () => {
     expect(add(node, 'b', ipam).answer?.msg).toContain('still has a lease of 10.244.0.5');
   });
 
-  test('the runtime retries an unknown subnet while the agent starts', () => {
+  test('ADD asks the runtime to retry (code 11) for an unknown subnet while the agent is starting', () => {
     const node = createTestNode(ipv4Block);
     node.writeAgent({ ready: false, wasReady: false });
     expect(add(node, 'c', { subnet: '10.1.0.0/16' }).answer?.code).toBe(11);
   });
 
-  test('a bridge that is the gateway cannot use two IPv4 pools in turn', () => {
+  test('ADD refuses a range set with two IPv4 subnets if the bridge is the gateway', () => {
     const ranges = [[{ subnet }, { subnet: perHost }]];
     const bridge = { type: 'bridge', isGateway: true };
     const { answer } = add(createTestNode(ipv4Block), 'c', { ranges }, bridge);
@@ -93,12 +93,12 @@ describe("host-local's subnet and ranges", () => {
     ['My_net.1', 'my-net-1'],
     ['default', 'default-2'],
     ['n'.repeat(70), 'n'.repeat(56)],
-  ])('the advice for network %s names the new pool %s', (name, pool) => {
+  ])('for an unknown subnet in network %s, the error suggests adding a pool named %s', (name, pool) => {
     const { answer } = add(createTestNode(ipv4Block), 'c', { subnet: '10.1.0.0/16' }, { name });
     expect(answer?.details).toContain(`pool add ${pool}=10.1.0.0/16`);
   });
 
-  test('a network that names its pool may replace the gateway', () => {
+  test("ipam.gateway overrides the pool's gateway if the network selects its pool by name", () => {
     const { answer } = add(createTestNode(ipv4Block), 'c', {
       pools: ['default'],
       gateway: '10.244.0.9',

@@ -43,7 +43,7 @@ test.each<[string, object, object, readonly number[]]>([
   },
 );
 
-test('a static address is served in every form of request, while the range is full', () => {
+test('a static address can be requested by args, runtimeConfig or CNI_ARGS while the automatic range is full', () => {
   const node = nodeWith('range=192.0.2.8-10,static=192.0.2.2-3,static=192.0.2.10');
   expect(fill(node)).toEqual([8, 9]);
   const byEnvironment = { ...envOf('ADD', 'env'), CNI_ARGS: 'IP=192.0.2.10' };
@@ -61,7 +61,7 @@ test('a static address is served in every form of request, while the range is fu
   });
 });
 
-test('a pool that is all static refuses other containers at once, and its node stays ready', () => {
+test('in a pool with only static addresses, an ADD that requests none fails at once, and STATUS still succeeds', () => {
   const node = set(createTestNode(), 'static=192.0.2.0/28');
   expect(add(node, 'c', { pools: ['lan'] }).answer).toMatchObject({
     code: 11,
@@ -71,7 +71,7 @@ test('a pool that is all static refuses other containers at once, and its node s
   expect(statusOf(node, ipam)).toBeUndefined();
 });
 
-test('a disabled pool allocates nothing and keeps what is live, until it is enabled', () => {
+test('a disabled pool refuses ADDs until it is enabled again, while CHECK and DEL still work', () => {
   const node = nodeWith('');
   const live = add(node, 'live', ipam);
   set(node, 'disabled=true');

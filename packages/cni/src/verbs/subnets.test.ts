@@ -25,7 +25,7 @@ describe('ipam.subnets', () => {
     ]);
   });
 
-  test('is refused while a container has its gateway', () => {
+  test("makes ADD fail while the subnet's gateway address is allocated to a container", () => {
     const node = createTestNode('10.244.7.4/30');
     add(node, 'other', {}, { args: { cni: { ips: ['10.244.7.5'] } } });
     expect(add(node, 'c', { subnets }).answer?.msg).toContain(

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { createTestNode, envOf } from '../testPort.ts';
 import { add, config, ipv4Block } from './testVerbs.ts';
 
-test('a quoted waitMs counts as its number', () => {
+test('ADD accepts waitMs as a numeric string, and waits that long', () => {
   const node = createTestNode();
   const beforeMs = node.clock.passedMs;
   expect(add(node, 'c', { waitMs: '2000' }).answer?.code).toBe(11);
@@ -30,7 +30,7 @@ test.each([
   },
 );
 
-test('a wrong value is reported with its network, and with its file where that can be found', () => {
+test('the error for an invalid value names the network, and its configuration file if that can be found', () => {
   const node = createTestNode(ipv4Block);
   const details = () => add(node, 'c', { waitMs: '2s' }).answer?.details;
   expect(details()).toMatch(/\(network pods\)$/);
@@ -49,7 +49,7 @@ test.each([
   [[ours], undefined, [ours]],
   [[ours, 'b.test'], 'search a.test\n', [ours, 'b.test']],
   [['b.test'], 'search a.test\n', ['b.test']],
-])('the search list %j with the resolv.conf %j becomes %j', (search, resolvConf, expected) => {
+])("ADD combines the DNS search list %j and the host's resolv.conf %j into %j", (search, resolvConf, expected) => {
   const node = createTestNode(ipv4Block);
   node.files.mkdir('/etc');
   if (resolvConf !== undefined) node.files.writeText('/etc/resolv.conf', resolvConf);
@@ -65,7 +65,7 @@ test.each([
   ['K8S_POD_NAME=web', '{"plugins":', [ours]],
   ['K8S_POD_NAME=web;K8S_POD_NAMESPACE=shop', dnsname, [ours]],
   ['', dnsname, [ours]],
-])('with CNI_ARGS %j, beside the networks %s, the search list is %j', (CNI_ARGS, text, search) => {
+])('with CNI_ARGS %j and other networks configured as %s, ADD returns the DNS search list %j', (CNI_ARGS, text, search) => {
   const node = createTestNode(ipv4Block);
   for (const path of ['/etc', '/etc/cni', '/etc/cni/net.d']) node.files.mkdir(path);
   for (const name of ['a', 'b']) node.files.writeText(`/etc/cni/net.d/${name}.conflist`, text);

@@ -80,7 +80,7 @@ describe('DEL', () => {
     ['an invalid network name', { name: 'n'.repeat(256) }],
     ['a string as the ipam section', { ipam: 'x' }],
     ['a relative run directory', { ipam: { runDir: 'run' } }],
-  ])('succeeds with %s, where every ADD is refused', (_, more) => {
+  ])('succeeds and releases nothing with %s, a configuration that ADD refuses', (_, more) => {
     const node = createTestNode(ipv4Block);
     expect(node.call(envOf('ADD'), config({}, more)).answer?.code).toBe(7);
     expect(node.call(envOf('DEL'), config({}, more))).toMatchObject({
@@ -170,7 +170,7 @@ describe('CHECK', () => {
     expect(answer).toMatchObject({ code: 104, details: 'it has no address' });
   });
 
-  test("compares with the allocated addresses, even if the network's pools have changed", () => {
+  test("succeeds if prevResult matches the allocated addresses, even if the network's pools have changed", () => {
     const node = createTestNode(ipv4Block, ipv6Block);
     add(node, 'c1', { pools: ['default', 'six'] });
     const prevResult = { ips: [{ address: '10.244.0.4/16' }, { address: 'fd00::4/64' }] };

@@ -51,7 +51,7 @@ test.each([
 test.each([
   ['any address extends its wait', request, 30_000],
   ['a fixed address does not extend its wait', { ...request, requested: pool.prefix }, 5_000],
-])('while blocks open for others, the last ADD of a burst for %s', (_, wanted, totalMs) => {
+])('while new blocks go to other ADDs, an ADD that waits for %s', (_, wanted, totalMs) => {
   const { files, place, sleeps, waiting } = stage(true);
   const wait = createSpaceWaiter({ ...waiting, mayExtend: true }, 5_000);
   wait(wanted, none);
@@ -96,7 +96,7 @@ test.each([
   [true, 30],
   [false, 5],
 ])(
-  'an ADD polls each second for a moving sticky address (default wait: %s)',
+  'an ADD polls once a second while its sticky address moves to this node (wait may be extended: %s)',
   (mayExtend, seconds) => {
     const { files, place, sleeps, waiting } = stage(true);
     const agent = { ...must(readAgent({ files }, place)), wakesWaiters: true } as AgentFile;

@@ -54,7 +54,7 @@ test.each([
   // As the Podman driver writes it.
   { pools, fallbackPools: { rack1: ['default'] } },
   { pools: ['rack1'], fallbackPools: { rack1: ['rack2', 'default'] } },
-])('a fallback serves every zone, and adds no second address: %j', (ipam) => {
+])("a fallback pool supplies the only address once the zone's pool is full, in every zone: %j", (ipam) => {
   for (const at of [1, 2]) {
     const node = inZone(`z${at}`);
     expect(ips(add(node, 'c1', ipam))).toEqual([`10.${at}.0.2/24`]);

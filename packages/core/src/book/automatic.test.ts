@@ -33,7 +33,7 @@ test.each([
   ['gateway=none', '2-192.0.2.254'],
   ['range=192.0.2.10-20,static=192.0.2.5-14', '15-192.0.2.20'],
   ['range=192.0.2.10-20,exclude=192.0.2.18-30', '10-192.0.2.17'],
-])('%s allocates 192.0.2.%s', (settings, span) => {
+])('a pool with %s automatically allocates the addresses 192.0.2.%s', (settings, span) => {
   const book = bookPool(poolOf(settings));
   expect(automaticSpans(book, book.prefix).map(formatSpan)).toEqual([`192.0.2.${span}`]);
 });

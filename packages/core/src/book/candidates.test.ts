@@ -95,7 +95,7 @@ test('candidates are the usable addresses of the block, in cyclic order after th
   );
 });
 
-test('a reason is given for exactly the addresses that are not candidates', () => {
+test('reservedReason returns a reason for exactly those addresses of a block that are not candidates', () => {
   fc.assert(
     fc.property(situation, ({ pool, block, excluded }) => {
       const given = new Set(texts(candidates(pool, block, excluded)));

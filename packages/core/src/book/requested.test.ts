@@ -36,19 +36,19 @@ test.each([
   [['10.1.2.3/024'], 'bad-request', /prefix length/],
   [['10.1.2.03'], 'bad-request', /leading zero/],
   [[''], 'bad-request', /not an IP address/],
-])('refuses the whole request for %j with code %s', (requested, code, reason) => {
+])('checkRequested refuses the whole request for %j with code %s', (requested, code, reason) => {
   const checked = checkRequested(pools, requested, [prefixOf('10.1.7.0/24')]);
   if (checked.ok) throw new Error('accepted');
   expect(checked.error.code).toBe(code);
   expect(checked.error.message).toMatch(reason);
 });
 
-test('refuses a requested address if the network has no pool', () => {
+test('checkRequested refuses a requested address if the network has no pool', () => {
   const checked = checkRequested([], ['10.1.2.3']);
   expect(checked).toMatchObject({ ok: false, error: { code: 'outside' } });
 });
 
-test('exclusions are addresses and prefixes of either family', () => {
+test('parseExcluded accepts addresses and prefixes of either family, and refuses a prefix with host bits', () => {
   const excluded = must(parseExcluded(['10.0.0.5', '10.0.1.0/24', 'FD00::5', 'fd01::/64']));
   expect(excluded.map(formatPrefix)).toEqual([
     '10.0.0.5/32',

@@ -83,7 +83,7 @@ describe('attach with newClaim', () => {
   );
 });
 
-it('undoClaim takes a whole record, and isHeld sees the release', () => {
+it('undoClaim still accepts a whole claim record, and isHeld then returns false', () => {
   const { files, place, add } = createNode();
   const held = must(add('a'))[0] as claims.HeldAddress;
   expect(claims.isHeld(files, place, held)).toBe(true);
@@ -93,14 +93,14 @@ it('undoClaim takes a whole record, and isHeld sees the release', () => {
   expect(claims.isHeld(files, place, held)).toBe(false);
 });
 
-it('isFull takes a pool and its exclusions', () => {
+it('isFull still accepts a pool and its exclusions as separate arguments', () => {
   const { pool } = createNode();
   expect(claims.isFull(pool, prefix(block), [], 3)).toBe(false);
   expect(claims.isFull(pool, prefix(block), [], 4)).toBe(true);
   expect(claims.isFull(pool, prefix(block), [prefix('10.244.1.0/31')], 2)).toBe(true);
 });
 
-it('a heartbeat without confirmedSeconds confirms blocks only while the agent is ready', () => {
+it('writeAgentFile without confirmedSeconds advances that time only while the agent is ready', () => {
   const { files, place, textAt } = createNode();
   const bootId = place.boot.slice(place.root.length + 1);
   const file = {

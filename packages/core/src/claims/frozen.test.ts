@@ -149,7 +149,7 @@ function play(
   oracle.check();
 }
 
-test('no nesting of paused and killed commands duplicates or leaks an address', () => {
+test('no address is duplicated or leaked when commands pause inside one another or are killed', () => {
   fc.assert(
     fc.property(
       fc.array(frozen(2), { minLength: 1, maxLength: 6 }),

@@ -2,7 +2,7 @@
 import { describe, expect, test } from 'vitest';
 import { createSmallOracle, initialSequences, kill, verbs } from './crash.fixture.ts';
 
-describe.each([true, false])('with directory link counts: %s', (countsLinks) => {
+describe.each([true, false])('on a file system that counts directory links: %s', (countsLinks) => {
   test('DEL and a sweep clean up after a command that was killed at any point', () => {
     let cases = 0;
     for (const first of initialSequences) {

@@ -45,7 +45,7 @@ describe('a message about a register', () => {
     );
   });
 
-  it.each(Object.entries(changes))('carries the change %s', (_kind, arbitrary) => {
+  it.each(Object.entries(changes))('round-trips through the codec with a change of kind %s', (_kind, arbitrary) => {
     fc.assert(
       fc.property(arbitrary, hash, (sent, parent) => {
         const step = { changes: [sent], mark: '' };

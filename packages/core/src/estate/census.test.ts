@@ -60,7 +60,7 @@ describe('barring a force-forgotten member', () => {
 });
 
 describe('an inheritance by census', () => {
-  it('enters hold-down, advances the grant counter, and awaits publication', () => {
+  it('puts the space in hold-down, advances the grant counter, and keeps its records as unpublished', () => {
     const heir = after(estate, shut, inherit);
     expect(heir.holdings.map(({ prefix, use }) => `${prefix} ${use}`)).toEqual([
       '10.0.0.0/24 reserve',

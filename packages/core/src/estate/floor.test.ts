@@ -54,11 +54,11 @@ function refusal(estate: Estate, change: Change): string | undefined {
 const empty = firstEstate('b', []);
 
 describe('the generation floor of an estate', () => {
-  it('adds no field to an estate in generation 0', () => {
+  it('is not stored while all grants are of generation 0', () => {
     expect(Object.keys(after(empty, accept('a', 1, 0)))).toEqual(Object.keys(empty));
   });
 
-  it('replaces a dropped counter, and lies above the highest generation that it covered', () => {
+  it("rises above the highest generation accepted from a donor when that donor's grant counter is dropped", () => {
     const estate = after(empty, accept('a', 1, 0, 5), accept('a', 2, 1, 3), drop('a'));
     expect(estate).toEqual({ ...empty, holdings: estate.holdings, floor: 6 });
     expect(refusal(estate, accept('a', 1, 2, 5))).toBe('counter');
@@ -77,13 +77,13 @@ describe('the generation floor of an estate', () => {
     expect(after(estate, accept('c', 2, 2)).in).toEqual({ c: 2 });
   });
 
-  it('still applies to a donor whose counter was dropped and has restarted', () => {
+  it("still refuses a replayed old grant after the donor's counter was dropped and has started again", () => {
     const old = accept('a', 2, 1, 1);
     const estate = after(empty, accept('a', 1, 0), old, drop('a'), accept('a', 1, 2, 2));
     expect(refusal({ ...estate, holdings: [] }, old)).toBe('counter');
   });
 
-  it('still applies to a counter that an inheritance created', () => {
+  it('still applies to a donor whose dropped counter was recreated by an inheritance in a census', () => {
     const { record } = accept('a', 1, 3) as Change & { kind: 'accept' };
     const records = [signed({ ...record.body, kind: 'reclaim' }, 'b')];
     const estate = after(
@@ -99,7 +99,7 @@ describe('the generation floor of an estate', () => {
   });
 
   it.each(['reclaim', 'seal'] as const)(
-    'can be applied to a %s, whose outbox entry carries its generation',
+    'can be checked against a %s, which records its checkpoint generation in the outbox',
     (kind) => {
       const estate = owning('a');
       const records = reclaimBodies(estate, network, 'b', kind).map((body) => signed(body, 'b'));
@@ -156,7 +156,7 @@ function keyOf({ estates, sent }: World): string {
 it.each([
   { members: 'ab', grants: 5 },
   { members: 'abc', grants: 3 },
-])('one block has one holder in every order of $grants grants among $members', (bounds) => {
+])('no two estates hold the same block in any interleaving of $grants grants among the members $members', (bounds) => {
   const estates = [...bounds.members].map((each, at) =>
     at ? firstEstate(each, []) : owning(each),
   );

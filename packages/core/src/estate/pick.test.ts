@@ -31,7 +31,7 @@ describe('a grant', () => {
     expect(pickGrant(estate, pool, 28)).toBe('10.0.0.0/28');
   });
 
-  it('is the first of the largest pieces where none is large enough', () => {
+  it('takes the first of the largest pieces if none has the requested size', () => {
     const small = ['10.0.0.0/28', '10.0.0.64/28', '10.0.0.96/28'];
     const large = ['10.0.0.32/27', '10.0.0.128/27', '10.0.0.192/27'];
     expect(pickGrant(reserve(...small, ...large), pool, 25)).toBe('10.0.0.32/27');

@@ -81,7 +81,7 @@ function cluster() {
 }
 
 describe('a member that is not an operator', () => {
-  it('cannot start a migration once the first has ended', () => {
+  it('cannot start a new migration after an earlier one has ended', () => {
     const { take, forge, of } = cluster();
     take('A', { step: 'begin', range: [whole] });
     take('O', { step: 'end', force: true });
@@ -205,7 +205,7 @@ describe('a migration', () => {
     expect([texts(of('A').own), texts(of('B').own)]).toEqual([['10.0.1.0/25'], []]);
   });
 
-  it('cannot be ended by force alone while an import is unfinished', () => {
+  it('cannot be ended while an import is unfinished, even with `force`', () => {
     const { take, position } = imported();
     take('B', { step: 'begin', range: [whole], isImport: true });
     const refused = statementAfterStep(position('O'), { step: 'end', force: true });
@@ -232,7 +232,7 @@ describe('a migration', () => {
     }
   });
 
-  it('waits for a recipient of space that only its donor knows of', () => {
+  it('awaits confirmation from a new owner of space even if only its donor knows of that member', () => {
     const { state, position } = cluster();
     state('A', must(statementAfterStep(position('A'), { step: 'begin', range: [whole] })));
     state('O', confirmingStatement(position('O', ['A', 'joiner'])));

@@ -31,7 +31,7 @@ describe('feature levels', () => {
     expect([levels.of(alder.member), levels.of(birch.member), levels.needed]).toEqual([2, 0, 0]);
   });
 
-  it('require level 1 for a pool field that release 45f18412 lacks, even when it is unset', () => {
+  it('require level 1 for a change to the pool property `disabled`, even one that unsets it', () => {
     const later = { ...pool, disabled: true } as const;
     expect(levelOfEntry(set({ quota: 50, gateway: null }))).toBe(0);
     expect(levelOfEntry(set({ disabled: null }))).toBe(1);
@@ -54,7 +54,7 @@ describe('feature levels', () => {
     expect(new Set(readable)).toEqual(new Set(`${first} ${added}`.trim().split(' ')));
   });
 
-  it('of all known properties are supported by this agent, and an unknown field requires a higher one', () => {
+  it('that known pool properties need are supported by this agent, and an unknown property needs a higher one', () => {
     expect(poolProperties.filter(({ level }) => level > featureLevel)).toEqual([]);
     expect(levelOfEntry(set({ quota: 50, later: null }))).toBeGreaterThan(featureLevel);
   });

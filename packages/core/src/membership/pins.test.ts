@@ -23,13 +23,13 @@ it.each([
   ['the operator is revoked', 'O', revoke('A', 'O')],
   ['the founder that admitted it is revoked', 'O', revoke('A', 'F')],
   ['the authority is replaced', 'A', vote('A', 2, 'B')],
-])('a pin that an order has ended stays ended after %s', (_, by, entry) => {
+])("a departed member's block that was unpinned by an operator's order stays unpinned after %s", (_, by, entry) => {
   const { admissions, pins } = confirmedBy(by);
   admissions.add(entry);
   expect(admissions.mayOrder(by)).toBe(false);
   expect(pins.inForce()).toEqual([]);
 });
 
-it('the order of a member that was never an operator ends no pin', () => {
+it("a departed member's block stays pinned if the order to unpin it is from a member that was never an operator", () => {
   expect(confirmedBy('M').pins.inForce()).toHaveLength(1);
 });

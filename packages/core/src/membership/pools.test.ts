@@ -61,7 +61,7 @@ describe('a grown pool', () => {
     ['10.0.1.0/24', '10.0.0.0/16', /overlap/],
     ['126.0.0.0/24', '126.0.0.0/7', /127.0.0.0\/8/],
     ['10.0.1.0/31', '10.0.1.0/30', /could become the network or broadcast address/],
-  ])('%s does not grow to %s', (from, to, message) => {
+  ])('is refused if it would grow from %s to %s', (from, to, message) => {
     const pools = [`lan=${from}`, 'other=10.0.8.0/24'].map((spec) => must(parsePoolSpec(spec)));
     expect(grow(pools, to)).toMatchObject({ error: { message: expect.stringMatching(message) } });
   });
@@ -117,7 +117,7 @@ describe('the record that grows a pool', () => {
     expect(bytes.size).toBe(1);
   });
 
-  test('waits until its request is known to be that of an authority', () => {
+  test('takes effect only once the signer of its request is known to be an authority', () => {
     const authorities = new Set<string>();
     const view = viewOf(authorities);
     view.add(down);

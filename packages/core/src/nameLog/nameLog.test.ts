@@ -72,7 +72,7 @@ it('a replica refuses a candidate that lacks a decided entry', () => {
   expect(tell(replica(), 'b', { type: 'prepare', start: 'B', at: behind })).toMatchObject(refused);
 });
 
-it('a replica promises one candidate per term, and tells clones apart', () => {
+it('a replica promises only one candidate per term, and refuses a clone of that candidate', () => {
   const log = replica();
   expect(tell(log, 'b', { type: 'prepare', start: 'B' })).toMatchObject(promised);
   expect(tell(log, 'b', { type: 'prepare', start: 'clone' })).toMatchObject(refused);

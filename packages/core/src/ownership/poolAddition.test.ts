@@ -97,7 +97,7 @@ test('a pool of the genesis stays as it is, also when a record adds one of its n
   expect(formatPieces(view.pieces('default'))).toEqual(['10.0.0.0/16 @2 ann']);
 });
 
-test('if two pools were added under one name, upholding one takes the space from holders of the other', () => {
+test('if two pools were added under one name, upholding one makes the holders of the other lose their space', () => {
   const view = createView({ network, roots: [wholePool] });
   const other = adding(request('more', '10.9.0.0/19'));
   for (const record of [more, other]) view.add(record);

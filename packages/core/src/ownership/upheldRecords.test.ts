@@ -98,7 +98,7 @@ describe('upholding a record', () => {
     ]);
   });
 
-  test('takes its addresses from holdings that do not descend from it', () => {
+  test('makes holdings that do not descend from it lose the addresses that it covers', () => {
     const view = viewOf(wholePool);
     const home = successorRecord([upperHalf], '10.0.128.0/18', 'ann');
     for (const record of [signedBy('ann', upperHalf), signedBy('ann', lie), signedBy('bob', home)])

@@ -52,7 +52,7 @@ describe('grants', () => {
     expect(view.disputes()).toEqual([]);
   });
 
-  test('a lookup finds the piece around an address or prefix, and nothing across pieces', () => {
+  test('a lookup returns the piece that contains an address or prefix, and nothing for a prefix that spans pieces', () => {
     const view = viewOf(wholePool);
     view.add(signedBy('ann', upperHalf));
     expect(view.lookup(pool, '10.0.200.7/32')?.owner).toBe('bob');
@@ -187,7 +187,7 @@ describe('equivocation', () => {
     expect(view.add(signedBy('ann', late)).disputes).toEqual(told);
   });
 
-  test('of several conflicting grants, the one with the lowest id is paired with each other one, in any order of arrival', () => {
+  test('among several conflicting grants, each dispute pairs one with the grant of lowest id, in any order of arrival', () => {
     const bodies = ['bob', 'cid', 'dan', 'eve'].map((owner) =>
       successorRecord([wholePool], '10.0.0.0/18', owner),
     );

@@ -12,7 +12,7 @@ test.each([
   [lan, 'routes=none', 122],
   ['lan=192.0.2.0/24', 'sticky=1d', 122],
   ['pods=10.244.0.0/16,sticky=1d', 'sticky=1d', 122],
-])('together with the pool %s, a /64 with %s has blocks of /%i', (other, settings, blockLength) => {
+])('in a cluster with the pool %s, a new IPv6 /64 pool with %s gets blocks of /%i', (other, settings, blockLength) => {
   const six = `six=fd00::/64,${settings}`;
   const [together] = must(parseNewPools([six, other]));
   const [later] = must(parseNewPools([six], [must(parsePoolSpec(other))]));

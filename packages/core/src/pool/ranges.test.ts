@@ -19,7 +19,7 @@ test.each([
   ],
   ['192.0.2.0/24,range=192.0.2.200-230,range=192.0.2.220-250', [slice]],
   ['fd00::/64,range=FD00::0100-fd00::1ff', ['fd00::100-fd00::1ff']],
-])('%s has the ranges %j', (text, range) => {
+])('the pool %s is parsed with the ranges %j', (text, range) => {
   expect(poolOf(text).range).toEqual(range);
 });
 
@@ -76,7 +76,7 @@ test.each([
   ['10.0.0.0/24,block=26', 26],
   ['10.0.0.0/24,reserve-blocks=8', 32],
   ['fd00::/64,range=fd00::100-fd00::1ff', 128],
-])('%s has blocks of /%i', (text, length) => {
+])('the pool %s gets blocks of /%i', (text, length) => {
   expect(poolOf(text).blockLength).toBe(length);
   expect(specifiesBlockLength(`lan=${text}`)).toBe(text.includes(',block='));
 });

@@ -190,7 +190,7 @@ describe('an accepted cell', () => {
     expect(deliverAndPersist(after, known, 'z')[1]).not.toHaveProperty('accepted.cell');
   });
 
-  it('has no successor once it is a Stop', () => {
+  it('that is a reconfiguration makes the acceptor refuse any later cell', () => {
     const cell = { version: 3, mark: '', value: 'v', next: { epoch: 2, members: [guardian] } };
     const whole = {
       ...accept(ballot(1), 'v', '', '1.3.v'),

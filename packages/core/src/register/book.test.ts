@@ -61,7 +61,7 @@ describe('a chain of guardian sets', () => {
     expect(filled.latest(owner)?.epoch).toBe(3_001);
   });
 
-  it('counts a register only for its current guardians, and for none once it is sealed', () => {
+  it('counts a register as stored by its current guardians only, and by none once it is sealed', () => {
     const counts = (filled: ReturnType<typeof book>['book']) =>
       [...second.members, ...third.members, ...fourth.members].map((each) => filled.keptBy(each));
     const known = (set: GuardianSet) =>
@@ -81,7 +81,7 @@ describe('a chain of guardian sets', () => {
     expect(new Set(counts(filled))).toEqual(new Set([0]));
   });
 
-  it('returns the Stop that ended an epoch, with its votes', () => {
+  it('returns the reconfiguration that ended an epoch, with its votes', () => {
     const { ballot, head, votes } = certificate({ set: second, next: third });
     const digest = digestOfHead(network, owner, 2, head);
     const again = stop(second, third, 'a', 'b');
@@ -196,7 +196,7 @@ describe("a record's certificate", () => {
     expect(filled.vouchedBy({ ...record, certificate: Uint8Array.of(0xff) })).toBeUndefined();
   });
 
-  it("needs the owner's own vote in the first epoch, from any of its stores", () => {
+  it("of the first epoch is valid only with the owner's own vote, from any of its stores", () => {
     const { book: filled } = book();
     expect(filled.vouchedBy(reclaim(setOf(1, owner)))).toBe(owner);
     expect(

@@ -49,7 +49,7 @@ function told(step: Step): string {
 const all = (what: string): string => `a ${what}, b ${what}, c ${what}`;
 const keep = `${all('accept')} keep, then`;
 
-describe('case 1: a Stop', () => {
+describe('case 1: a reconfiguration that the proposer finds', () => {
   const stop = { ...base, next };
   it.each([read, write('c'), move, ready])(
     'is proposed again to collect its votes, whatever the goal: %j',
@@ -80,7 +80,7 @@ describe('case 3: a change of guardians', () => {
     expect(told(found(move))).toBe('b enlist, c enlist, d enlist');
   });
 
-  it('proposes the Stop on top of the current cell', () => {
+  it('proposes the reconfiguration on top of the current cell', () => {
     const { state } = found(ready);
     const cell = { version: 4, mark: base.mark, next };
     expect(state.phase).toMatchObject({ kind: 'accepting', held: { ballot: now, cell } });
@@ -130,12 +130,12 @@ describe('case 5: a write whose base cell is still current', () => {
     expect(phase).toMatchObject({ kind: 'accepting', held: { ballot: now, cell } });
   });
 
-  it('keeps the mark under which it was sent before', () => {
+  it('keeps its original mark when it is retried', () => {
     const goal = { ...sentBefore({ ...base, version: 4, mark: 'n/2' }), base: digestOf(base) };
     expect(found(goal).state.phase).toMatchObject({ held: { cell: { mark: 'n/2' } } });
   });
 
-  it('applies to any cell if it names no base', () => {
+  it('is proposed on top of whichever cell is current if it names no base', () => {
     expect(told(found(write('c')))).toBe(`${all('accept')} step, then decided`);
   });
 

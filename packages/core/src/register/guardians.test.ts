@@ -41,7 +41,7 @@ describe('current guardians', () => {
     expect(chooseGuardians(members.slice(0, 6), 'm0', 'm0', six)).toHaveLength(4);
   });
 
-  it('are chosen again, whatever the zones', () => {
+  it('are all kept when the choice is repeated with the same members, whatever their zones', () => {
     const zones = fc.array(fc.constantFrom('', 'a', 'b', 'c', 'd'), {
       minLength: 5,
       maxLength: 14,
@@ -131,7 +131,7 @@ describe('the choice of guardians', () => {
     );
   });
 
-  it('takes six for zones only if three named zones each have two members besides the owner', () => {
+  it('takes six instead of four for zone spread only if three zones each have two members besides the owner', () => {
     const zoned = (zones: readonly string[]): readonly Candidate[] =>
       zones.map((zone, index) => ({ member: `m${index}`, store: `s${index}`, zone }));
     const six = names(zoned(['', 'a', 'a', 'b', 'b', 'c', 'c']));

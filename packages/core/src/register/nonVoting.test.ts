@@ -96,7 +96,7 @@ describe('an acceptor', () => {
     });
   });
 
-  it('that is idle stores at once that it has stopped voting', () => {
+  it('that suspects a rollback while idle stores at once that it has stopped voting', () => {
     const [, effects] = step(initialState(), { type: 'suspect', reason: 'a copy' });
     expect(effects).toMatchObject([{ type: 'persist', record: { abstains: 'a copy' } }]);
   });

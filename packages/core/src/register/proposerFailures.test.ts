@@ -233,7 +233,7 @@ describe('a late answer', () => {
     expect(deliverAnswer(writing.state, enlisted)).toEqual({ state: writing.state, effects: [] });
   });
 
-  it('that refuses for a higher ballot of the same member counts only if another start used that ballot', () => {
+  it("that reports a higher ballot of the proposer's own member is ignored, unless another start used it", () => {
     const step = start(newProposer(), read);
     const refused = (member: string, bootNonce: string): Reply => ({
       owner,

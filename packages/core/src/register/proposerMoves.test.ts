@@ -24,7 +24,7 @@ describe('a change of guardians', () => {
   const next = setOf(2, 'c', 'd', 'e');
   const move: Goal<string> = { kind: 'move', next };
 
-  it('enlists all new guardians, decides the Stop in the old set, and seeds the new set', () => {
+  it('enlists all new guardians, decides the reconfiguration in the old set, and seeds the new set', () => {
     const [state, guardians] = readyProposer();
     const enlist = start(state, move);
     expect(sentMessages(enlist)).toEqual(['c enlist', 'd enlist', 'e enlist']);
@@ -55,7 +55,7 @@ describe('a change of guardians', () => {
     expect(value(guardians.run(start(done.state, write('v')), 'd', 'e'))).toBe('|2v');
   });
 
-  it('is abandoned if a new guardian does not answer, but never once the Stop is proposed', () => {
+  it('is abandoned if a new guardian does not answer, but never once the reconfiguration is proposed', () => {
     const [state, guardians] = readyProposer();
     const enlist = start(state, move);
     let step = deliverAnswers(enlist, guardians.replies(enlist, 'c', 'd'));

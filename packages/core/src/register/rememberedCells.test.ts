@@ -46,7 +46,7 @@ describe('a guardian that remembers that its proposal was decided', () => {
     expect(sentMessages(goesOn(undefined))).toEqual([]);
   });
 
-  it("convinces other guardians only with a quorum's votes for that cell", () => {
+  it("has a valid justification only if it includes a quorum's votes for that cell", () => {
     const step = goesOn(proven);
     const { basis } = step.state;
     if (basis?.kind !== 'promises' || basis.proven === undefined) throw new Error('no proof');

@@ -40,7 +40,7 @@ describe('an update that was stored', () => {
   });
 
   // Each transaction of Yjs goes through all logs of its doc: among 5,000 members that was half of what an update cost.
-  test('leaves the Yjs document, in any order of storing, and its log can still grow', () => {
+  test('is removed from the Yjs document, in any order of storing, and later entries can still be appended', () => {
     const source = make('a');
     const updates = publish(source, 0, 9);
     const replica = shelving();
@@ -59,7 +59,7 @@ describe('an update that was stored', () => {
     expect([...replica.snapshot()]).toEqual([...source.snapshot()]);
   });
 
-  test('is loaded in any order without entering the Yjs document, and its buffer is not used after release', () => {
+  test('is loaded in any order without entering the Yjs document or keeping a reference to its buffer', () => {
     const source = make('a');
     const copies = publish(source, 0, 1200).map(
       (update) => [update.slice(), stored.push(update) - 1] as const,
@@ -88,7 +88,7 @@ describe('an update that was stored', () => {
     expect(inMemory(alone)).toBe(before);
   });
 
-  test('is read from disk again when its number is reused after a compaction', () => {
+  test('is not confused with an earlier update whose storage number it reuses after a checkpoint', () => {
     const replica = shelving();
     const source = make('a');
     const store = (from: number, to: number) => {

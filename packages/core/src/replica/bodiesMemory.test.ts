@@ -13,7 +13,7 @@ function largeCopy(update: Uint8Array): Uint8Array {
   return buffer.subarray(0, update.length);
 }
 
-test('updates that were read from disk need no full garbage collection', () => {
+test('minor garbage collections free the updates that a replica reads from disk to send to peers', () => {
   setFlagsFromString('--expose-gc');
   const collect = runInNewContext('gc');
   const updates = publishSamples(makeYjs('a'), 0, 20);

@@ -81,7 +81,7 @@ describe.each(kinds)('a %s replica', (_, make) => {
     fc.assert(property, { numRuns: 25 });
   });
 
-  it('keeps the entries after the cut at their positions, for peers of either generation', () => {
+  it("keeps entries after the checkpoint's cut at their log positions, so a peer without the checkpoint can sync", () => {
     const [a, b] = [make('a'), make('b')];
     publish(a, grant(1), grant(2));
     pull(b, a);
@@ -151,7 +151,7 @@ describe.each(kinds)('a %s replica', (_, make) => {
     expect(baseAt(a, currentCut(a))).toBeUndefined();
   });
 
-  it("returns for republishing a restored member's entry whose log position the checkpoint covers", () => {
+  it('that was rolled back returns its own entry for republishing if a checkpoint covers that log position', () => {
     const [original, restored] = [make('a'), make('a')];
     publish(original, grant(1), grant(2));
     publish(restored, grant(3));
@@ -193,7 +193,7 @@ describe.each(kinds)('a %s replica', (_, make) => {
 });
 
 describe('a checkpoint that does not follow from the previous one', () => {
-  it('is detected by a missing tombstone', () => {
+  it('is detected if it lacks the tombstone of a retired member', () => {
     const a = makePlain('a');
     publish(a, admission('silent'), proof(0), proof(1), proof(3));
     for (let count = 0; count <= retentionGenerations; count += 1) adoptCheckpoint(a, next(a));
@@ -210,7 +210,7 @@ describe('a checkpoint that does not follow from the previous one', () => {
     ]);
   });
 
-  it('returns the entries that it dropped for republishing when it is adopted', () => {
+  it('makes a replica that adopts it return the dropped entries for republishing', () => {
     const a = makePlain('a');
     publish(a, admission('x'));
     adoptCheckpoint(a, next(a));

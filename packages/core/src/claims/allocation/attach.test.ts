@@ -18,7 +18,7 @@ import { detach, undoClaim } from './undo.ts';
 
 const block = '10.244.0.4/30';
 
-describe.each([true, false])('with directory link counts: %s', (countsLinks) => {
+describe.each([true, false])('on a file system that counts directory links: %s', (countsLinks) => {
   test('ADD allocates each address of a block once, and then fails with no-space', () => {
     const bed = createTestbed({ pools: [smallPool(block)], countsLinks });
     const given = ['a', 'b', 'c', 'd'].map((id) => addressTexts(bed.add(pod(id))));

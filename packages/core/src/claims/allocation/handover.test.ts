@@ -38,7 +38,7 @@ function target(refusal?: string) {
   return { bed, state, at: { files, place, pool: pool.name, address } };
 }
 
-test('a launcher pod asks for the handover, and claims the address once it is offered', () => {
+test("the ADD of a VM's new pod requests a handover, and claims the address once the agent offers it", () => {
   const { bed, at, state } = target();
   expect(bed.add(pod('c1'), launcher).ok).toBe(false);
   expect([takeHandoverRequest(at), takeHandoverRequest(at)]).toEqual([vm, undefined]);
@@ -62,7 +62,7 @@ test('GC releases an address received by handover only when its pod is not liste
   expect([collect(true), collect(false)]).toEqual(['busy', 'empty']);
 });
 
-test('no other workload claims an offered address', () => {
+test('an address that is offered to a VM in a handover cannot be claimed by any other pod', () => {
   const { bed, at, state } = target();
   setHandoverOffer(at, vm);
   bed.add(pod('c1'), { ...launcher, pod: 'lab/virt-launcher-dns-x7k2p' });
@@ -72,7 +72,7 @@ test('no other workload claims an offered address', () => {
   expect(state()).toBe('empty');
 });
 
-test('a claim is undone if the offer ended meanwhile', () => {
+test('an ADD fails and undoes its claim if the handover offer ends while it claims the address', () => {
   const { bed, at, state } = target();
   setHandoverOffer(at, vm);
   const files = bed.files.with({
@@ -86,7 +86,7 @@ test.each([
   ['old-agent', 'upgrade the others'],
   ['busy', 'an earlier migration'],
   ['a-later-reason', 'check `hedgerow status`'],
-])('the refusal %s reaches the caller', (refusal, says) => {
+])('an ADD whose handover is refused as %s fails with matching advice', (refusal, says) => {
   const error = { code: 'taken', advice: expect.stringContaining(says) };
   expect(target(refusal).bed.add(pod('c1'), launcher)).toMatchObject({ error });
 });

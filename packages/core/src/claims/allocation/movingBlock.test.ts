@@ -56,7 +56,7 @@ describe('an ADD gets its requested address', () => {
   });
 });
 
-test('a check finds no obstacle in a block that is just opening', () => {
+test('whyNotGiven reports no obstacle for an address whose block opens during the check', () => {
   const pool = { ...bookPool(smallPool().pool), restMs: 0 };
   const check = ({ place }: Testbed, files: Files) => whyNotGiven(files, place, pool, address);
   expect(resultsOf([], open, check)).toEqual([undefined]);

@@ -37,7 +37,7 @@ function run(bed: Testbed, previousName?: string, options?: Options): string | u
 }
 
 describe('a container', () => {
-  test('gets its addresses back at once, and after the cooldown', () => {
+  test('gets its previous addresses back when it restarts, both during and after their cooldown', () => {
     const pools = [smallPool('10.244.0.4/30'), smallPool6('fd00::4/126')];
     const bed = createTestbed({ pools, restMs });
     const first = addressTexts(bed.add(pod('a'), { previousName: 'web' }));
@@ -73,7 +73,7 @@ describe('a container', () => {
     }
   });
 
-  test('gets its address after it has waited for the first block of a boot', () => {
+  test('gets its previous address even if it had to wait for the first block to open', () => {
     const bed = fourAddresses();
     run(bed, 'other');
     const first = run(bed, 'web');
@@ -101,7 +101,7 @@ describe('a new container', () => {
     expect(start(bed, 'e', { wait })).toBe('10.244.0.8');
   });
 
-  test("reuses previous addresses in the agent's order, and those from before the boot last", () => {
+  test("takes other containers' previous addresses in the order that the agent lists, those of earlier boots last", () => {
     const bed = fourAddresses();
     for (const name of 'abcd') run(bed, name);
     bed.advanceClock(restMs);
@@ -115,7 +115,7 @@ describe('a new container', () => {
   });
 });
 
-describe("doctor's probe", () => {
+describe('the test allocation of `hedgerow doctor`', () => {
   function probe(bed: Testbed): void {
     const attachment = { ...pod(`c${++ids}`), network: probeNetwork };
     expect(addressTexts(bed.add(attachment, { previousName: `probe${ids}` }))).toHaveLength(1);
@@ -123,7 +123,7 @@ describe("doctor's probe", () => {
     bed.advanceClock(restMs);
   }
 
-  test('does not use up the unused addresses', () => {
+  test("can be repeated without causing new containers to take another container's previous address", () => {
     const bed = fourAddresses();
     const first = run(bed, 'web');
     bed.advanceClock(restMs);
@@ -131,7 +131,7 @@ describe("doctor's probe", () => {
     expect([start(bed), start(bed), start(bed)]).not.toContain(first);
   });
 
-  test('leaves a previous address to its container, even if it had to borrow it', () => {
+  test("may use a container's previous address, which that container still gets back afterwards", () => {
     const bed = fourAddresses();
     const before = [...'abcd'].map((name) => run(bed, name));
     bed.advanceClock(restMs);

@@ -65,7 +65,7 @@ test.each(['unreachable', 'hold-down'] as const)(
   },
 );
 
-test('an expired name gets any address', () => {
+test('a name whose sticky address has expired gets another free address', () => {
   const { bed } = node({ at: '10.244.0.9', state: 'released', untilMs: 1 });
   bed.advanceClock(2);
   expect(text(bed.add(pod('c1'), vm))).toEqual(['10.244.0.4']);
@@ -77,7 +77,7 @@ test('a sticky address that has moved to this node is allocated to other contain
   expect(text(bed.add(pod('c2')))).toEqual(['10.244.0.4']);
 });
 
-test('a VM that the agent has not listed yet keeps its address on this node, and cannot run twice', () => {
+test("a VM that is not yet in the agent's table gets its local address back, and its second pod is refused", () => {
   const { bed, seen } = node();
   bed.advanceClock(1);
   const first = text(bed.add(pod('c1'), vm));

@@ -50,14 +50,14 @@ test.each([
   [{ network: 'old', pool: 'other' }, 'interface net1 of network old'],
   [{ ifname: 'net7' }, 'interface net7 of network lan'],
   [{ pool: 'other' }, 'no longer uses that pool'],
-])('a second pod is refused if it cannot take over from %j', (change, why) => {
+])("a second pod of a running VM is refused if it cannot take over the VM's address: %j", (change, why) => {
   const guest = { addresses: [{ ...running, ...change }] };
   const requested = [must(parseAddress('10.244.0.4'))];
   expect(node().add(guest)).toMatchObject(refusal(why));
   expect(node().add(guest, net1, { requested })).toMatchObject(refusal(why));
 });
 
-test('a VM gets a further interface, in the same pool or in another', () => {
+test('a running VM gets an address for an additional interface, from the same pool or another', () => {
   const { add } = node();
   must(add({ addresses: [{ ...running, pool: 'other', ifname: 'net7' }] }));
   const addresses = [{ ...running, prefix: '10.244.0.4/32' }];

@@ -23,7 +23,7 @@ function expectShut(cause: CloseCause, from: readonly BlockPhase[], ends: readon
   }
 }
 
-describe('shutting a block', () => {
+describe('closeBlock on a block', () => {
   it('that is in doubt closes it and leaves it in the run directory (case 1)', () => {
     expectShut('doubt', inRunDirectory, [`closeBlock ${prefix}`, `${prefix} closed`]);
   });
@@ -49,7 +49,7 @@ describe('shutting a block', () => {
   });
 });
 
-it('shutting an unknown block does nothing', () => {
+it('closeBlock does nothing for an unknown block', () => {
   const turn = bootedNode({ member: 'b' }).turn();
   for (const cause of ['doubt', 'foreign', 'leaving', 'spare'] as const) {
     closeBlock(turn, cause, pool.name, prefix);

@@ -9,7 +9,7 @@ import { usableEstate } from './usableEstate.ts';
 it.each([
   ['another pool', 'before', '10.0.4.0/26'],
   ['larger blocks', pool.name, '10.0.4.0/24'],
-])('a node opens no space that containers of an earlier member use in %s', (_, name, prefix) => {
+])("a node opens no space that containers from the machine's earlier membership still use in %s", (_, name, prefix) => {
   const node = bootedNode();
   const turn = node.turn();
   recordFoundBlocks(turn, [{ pool: name, prefix, used: 3 }]);

@@ -25,7 +25,7 @@ it('a spare block with a held address is opened, and is withdrawn only after the
   expect(node.advance(longMs)).toContain(`withdrawBlock ${block}`);
 });
 
-it('a block of an earlier member on this machine is committed for a held address, but stays closed', () => {
+it("a block left by the machine's earlier membership is committed if it has a held address, but stays closed", () => {
   const node = bootedNode();
   bringToPhase(node.turn(), 'lost', block);
   hold(node, address);

@@ -33,7 +33,7 @@ function does(node: TestNode, what: (turn: Turn) => void): readonly string[] {
 describe('a block that is being opened', () => {
   const open = (turn: Turn): void => openBlock(turn, storedProof, pool, prefix, true);
 
-  it('is published, and open once the run directory has it', () => {
+  it('is published to the run directory, and counts as open once that is confirmed', () => {
     const node = poor();
     expect(does(node, open)).toEqual([`publishBlock ${prefix}`, `${prefix} opening`]);
     expect(does(node, (turn) => noteOpened(turn, pool.name, prefix))).toEqual([`${prefix} open`]);
@@ -51,7 +51,7 @@ describe('a block that is being opened', () => {
     expect(does(node, open)).toEqual([`${prefix} withdrawing`]);
   });
 
-  it('is marked as late after a timeout, because an earlier agent may have left it draining', () => {
+  it('is marked as late after a timeout if an earlier agent left it in the run directory', () => {
     const node = poor();
     bringToPhase(node.turn(), 'found', prefix);
     open(node.turn());
@@ -104,7 +104,7 @@ describe('committed blocks', () => {
   ];
   const missing = (turn: Turn): void => openMissingBlocks(turn, storedProof);
 
-  it('are opened after a start, unlike spare blocks', () => {
+  it('are published to the run directory when the agent starts, unlike spare blocks', () => {
     const node = new TestNode({ member: 'b', past: { holdings } });
     expect(does(node, (turn) => openAllBlocks(turn, storedProof))).toEqual([
       'publishBlock 10.0.1.0/26',
@@ -112,7 +112,7 @@ describe('committed blocks', () => {
     ]);
   });
 
-  it('are opened later if they are missing, as after a write that seemed lost but was decided', () => {
+  it('are published again if they are missing from the run directory', () => {
     const node = bootedNode({ member: 'b', past: { holdings } });
     expect(does(node, missing)).toEqual(['10.0.1.0/26 open']);
     noteReleased(node.turn(), pool.name, '10.0.1.0/26');

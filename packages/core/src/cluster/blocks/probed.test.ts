@@ -49,7 +49,7 @@ function report(node: TestNode, prefix: string, result: object = {}): void {
 }
 
 describe('an expired hold-down', () => {
-  it('continues only for a block that answers the probe, which is repeated after a heartbeat', () => {
+  it('continues only for a block in which an address answers a probe, which is repeated after a heartbeat', () => {
     const node = heir();
     expect([resting(node), due(node)]).toEqual([[`${whole} resting`], [whole]]);
     report(node, whole, { answered: ['10.0.1.70'] });
@@ -64,7 +64,7 @@ describe('an expired hold-down', () => {
     expect([resting(node), causes(node)]).toEqual([[], []]);
   });
 
-  it('ends for each probed batch, while the other blocks still await their probe', () => {
+  it('ends for each block that was probed without an answer, while other blocks still await their probe', () => {
     const node = heir();
     report(node, '10.0.1.192/26');
     expect(due(node)).toEqual(['10.0.1.0/25', '10.0.1.128/26']);
@@ -74,7 +74,7 @@ describe('an expired hold-down', () => {
     expect([resting(node), causes(node)]).toEqual([['10.0.1.0/26 resting'], ['answers']]);
   });
 
-  it('ignores a batch if the former owner was in contact during its probe', () => {
+  it('continues for a probed block if its former owner was in contact during the probe', () => {
     const node = heir();
     extendHoldDowns(node.turn());
     report(node, '10.0.1.192/26');
@@ -104,7 +104,7 @@ describe('an expired hold-down', () => {
   it.each([
     ['probe-failed', { failure: 'no ip' }],
     ['answers', { answered: ['10.0.1.70'], failure: 'no ip' }],
-  ])('releases nothing after an incomplete probe: %s', (cause, result) => {
+  ])('continues for all blocks if the probe fails, with the cause %s', (cause, result) => {
     const node = heir();
     report(node, whole, result);
     expect([resting(node), causes(node)]).toEqual([[`${whole} resting`], [cause]]);

@@ -42,7 +42,7 @@ describe('quarantine', () => {
     expect(node.isQuarantined).toBe(true);
   });
 
-  it('lets an agent finish starting after a wipe, but not as a clone', () => {
+  it('lets the agent finish starting if its cause is a wiped run directory, but not if it is a clone', () => {
     const boots = (code: Alarm['code']): boolean => {
       const node = new TestNode();
       bringToPhase(node.turn(), 'found', block);

@@ -35,7 +35,7 @@ it('a node closes a block whose release is being written, and keeps counting its
 });
 
 it.each(['closed', 'lost'] as const)(
-  'a node raises no alarm for a report from before a block was %s',
+  'a node raises no alarm if a stale usage report lists as open a block that is already %s',
   (phase) => {
     const node = bootedNode();
     bringToPhase(node.turn(), phase, other);

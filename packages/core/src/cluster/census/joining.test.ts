@@ -70,7 +70,7 @@ it('an unsynchronized node does not advise rejoining while a checkpoint awaits t
   expect(plan).toEqual([]);
 });
 
-it("an unsynchronized node advises synchronizing, after which its census leaves a running member's space alone", () => {
+it("an unsynchronized node advises synchronizing first, and its later census takes no running member's space", () => {
   const cluster = joinedTooLate();
   const plan = readOn(cluster, 'c', ({ state, env }) => remediesOf(state, env));
   expect(plan).toEqual([{ action: 'synchronize', members: [founder] }]);
@@ -89,7 +89,7 @@ it("an unsynchronized node advises synchronizing, after which its census leaves 
 it.each([
   [founder, 'b'],
   ['b', founder],
-])('member %s, after restarting alone, may force-forget member %s', (heir, dead) => {
+])('in a cluster of two, member %s may force-forget member %s after restarting alone', (heir, dead) => {
   const cluster = new TestCluster([founder, 'b'], tuning);
   cluster.down(dead);
   restart(cluster, heir);

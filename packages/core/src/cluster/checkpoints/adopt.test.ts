@@ -73,7 +73,7 @@ it('a node keeps a revocation that is being stored while it adopts a checkpoint'
 });
 
 it.each([{}, { failure: 'disk full' }])(
-  'a node publishes only once the checkpoint write has ended: %o',
+  'a node delays publishing new entries until its checkpoint write has succeeded or failed: %o',
   (result) => {
     const { node, revoke, startTaking } = cloned();
     startTaking();

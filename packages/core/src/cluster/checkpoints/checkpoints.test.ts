@@ -170,7 +170,7 @@ describe('a checkpoint', () => {
     expect(statusOf(cluster, 'a').generation).toBe(generation);
   });
 
-  it('keeps a node that is behind from force-forgetting the members that it knew', () => {
+  it('that a node has missed raises an alarm there, and makes the node refuse a force-forget', () => {
     const cluster = afterTurnover();
     const node = cluster.node('a');
     const { state, env } = node.turn();
@@ -292,7 +292,7 @@ describe('a checkpoint that takes many steps to compute', () => {
     expect(node.replica.proposals?.roundOf('b')).toBe(0);
   });
 
-  it('is prepared only once although the disk fails', () => {
+  it('is not computed again when the write to disk fails and is retried', () => {
     const cluster = computing('b');
     const node = cluster.node('b');
     for (let ms = 0; ms < 2_000 && !workOf(cluster, 'b').taking; ms += 1) cluster.advance(1);
@@ -321,7 +321,7 @@ describe('a checkpoint that takes many steps to compute', () => {
   });
 });
 
-describe('outdated proposals', () => {
+describe('outdated checkpoint proposals', () => {
   /** Signs six different proposals, which is more than a node caches, and delivers none. No checkpoint is due afterwards. */
   function proposals(cluster: TestCluster, supporters: readonly string[]) {
     for (const member of five)

@@ -80,7 +80,7 @@ describe.each([
     expect(causes).toEqual([]);
   });
 
-  it('does not pass it to a joining node', () => {
+  it('does not make a joining node end up with that checkpoint', () => {
     const cluster = afterCensus(hasCheckpoint);
     cluster.up('a');
     cluster.advance(1_000);
@@ -112,8 +112,8 @@ function mislead(cluster: TestCluster, remaining = 'd') {
   return id;
 }
 
-describe('a checkpoint that a census has invalidated and a joining node offers', () => {
-  it.each([false, true])('is not taken, earlier checkpoint: %s', (hasCheckpoint) => {
+describe('a checkpoint that would undo a census, offered by a joining node,', () => {
+  it.each([false, true])("is refused with an alarm, even on an operator's command (the node has an earlier checkpoint: %s)", (hasCheckpoint) => {
     const cluster = afterCensus(hasCheckpoint);
     const id = mislead(cluster);
     cluster.apply('d', { type: 'takeCheckpoint', id });
@@ -140,7 +140,7 @@ describe('a checkpoint that a census has invalidated and a joining node offers',
     expect(causesOf(cluster, 'd')).toEqual([]);
   });
 
-  it('blocks neither votes nor the removal of that node', () => {
+  it('does not keep the heir from voting on checkpoints, or from force-forgetting the joining node', () => {
     const cluster = afterCensus(false);
     mislead(cluster);
     expect(mayVote(cluster.node('d').turn())).toBe(true);
@@ -174,7 +174,7 @@ it('a node adopts a checkpoint from before a census if the heir has it, and late
   expect(idOf('e')).toBe(idOf('d'));
 });
 
-it('a node does not refuse a checkpoint if it has missed entries of the previous owner', () => {
+it('a checkpoint does not count as undoing a census if it covers log entries that the heir has missed', () => {
   const cluster = afterCensus(false);
   const checkpoint = cluster.node('a').replica.checkpoint as Checkpoint;
   const logs = checkpoint.base.logs.map((log) => ({ ...log, next: log.next + 1_000 }));

@@ -72,7 +72,7 @@ describe('the owner of the keystone', () => {
     expect(node.estate.unpublished).toBeUndefined();
   });
 
-  it('changes with a grant, and the recipient then adds the pending pool', () => {
+  it('changes when the keystone address is granted, and the recipient then adds the requested pool', () => {
     const heir = bootedNode({ member: 'b' });
     heir.receiveGossip(more);
     expect(poolNames(heir)).toEqual(['default']);

@@ -30,7 +30,7 @@ function estateWith(others: number, other: Partial<Holding> = {}): Estate {
   return { member: 'alder', holdings, out: {}, in: {}, outbox: [], guardians, bootNonce: '' };
 }
 
-it('a filling register first stores durable bindings with their names, then without, and then refuses them', () => {
+it('as a register fills up, it stores durable bindings with their names, then without, and then refuses them', () => {
   expect(fitToCapacity(estateWith(1), bound)).toEqual(bound);
   expect(fitToCapacity(estateWith(maxWeightWithNames), bound)).toEqual({
     ...bound,
@@ -54,7 +54,7 @@ it.each([
   ['10.0.0.0/29', `${key}:8`, false],
   ['10.0.0.0/29', `${key}:07`, false],
   ['10.0.0.0/29', `${key}:7 ${key}-2:7`, false],
-])('validates a grant of %s with the durable bindings %s as %s', (prefix, durableKeys, isValid) => {
+])('for a grant of %s with the durable bindings %s, validBindings keeps the bindings: %s', (prefix, durableKeys, isValid) => {
   const pools = new Map([['vpn', { blockLength: 29 } as Pool]]);
   const record = { body: { pool: 'vpn', prefix } } as SignedRecord;
   expect('durableKeys' in validBindings({ pools }, { record, durableKeys })).toBe(isValid);

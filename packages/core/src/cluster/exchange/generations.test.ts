@@ -32,13 +32,13 @@ function answers(node: TestNode, message: Message): readonly Message[] {
 }
 
 describe('a donor', () => {
-  it('writes no generation before the first checkpoint', () => {
+  it('puts no checkpoint generation into its grants before the first checkpoint', () => {
     const node = bootedNode();
     expect(answers(node, request).map(Object.keys)).toEqual([['type', 'record', 'counter']]);
     expect(node.estate.outbox.map(Object.keys)).toEqual([['to', 'counter', 'record']]);
   });
 
-  it('sends a grant again with the generation in which it wrote it', () => {
+  it('resends a grant with its original checkpoint generation, even after a later checkpoint', () => {
     const node = bootedNode();
     moveToGeneration(node.replica, 3);
     expect(answers(node, request)).toMatchObject([{ type: 'grant', generation: 3 }]);
@@ -47,7 +47,7 @@ describe('a donor', () => {
     expect(again).toMatchObject([{ type: 'grant', generation: 3 }]);
   });
 
-  it("grants nothing while it is behind the requester's floor", () => {
+  it("refuses a request while its checkpoint generation is below the requester's generation floor", () => {
     const node = bootedNode();
     moveToGeneration(node.replica, 3);
     expect(node.receive('b', { ...request, floor: 4 })).toEqual(['b: refusal not-ready']);
@@ -90,14 +90,14 @@ it.each([
 });
 
 describe('a recipient', () => {
-  it('accepts a grant of a later generation than its own', () => {
+  it('accepts a grant from a donor that has a later checkpoint generation', () => {
     const node = bootedNode({ member: 'b' });
     moveToGeneration(node.replica, 1);
     node.receive('a', grant(9));
     expect(node.estate.generations).toEqual({ a: { floor: 0, last: 9 } });
   });
 
-  it('stores no generation while a member may be unable to read it', () => {
+  it('defers a grant that carries a generation until all members have the feature level to read it', () => {
     const node = bootedNode({ member: 'b' });
     node.receiveGossip(...announcements('a'));
     expect(node.receive('a', grant(1))).toEqual([]);
@@ -106,7 +106,7 @@ describe('a recipient', () => {
     expect(node.estate.in).toEqual({ a: 1 });
   });
 
-  it('neither accepts nor acknowledges a grant below its floor, and raises an alarm', () => {
+  it('neither accepts nor acknowledges a grant below its generation floor, and raises an alarm', () => {
     const node = bootedNode({ member: 'b', past: { floor: 3 } });
     moveToGeneration(node.replica, 8);
     expect(sent(node.applyRaw({ type: 'message', from: 'a', message: grant(2) }))).toEqual([]);
@@ -117,7 +117,7 @@ describe('a recipient', () => {
     expect(node.alarms).toEqual([]);
   });
 
-  it('names its floor in a request', () => {
+  it('includes its generation floor, the oldest generation that it accepts, in a request for space', () => {
     const node = bootedNode({ member: 'b', past: { floor: 3 } });
     node.receiveGossip(...announcements('a'));
     const effects = [...node.applyRaw({ type: 'connected', peer: 'a' })];
@@ -153,7 +153,7 @@ describe("a recipient's grant counters", () => {
     expect(pruned(rising, retiredCountersToKeep).floor).toBe(undefined);
   });
 
-  it('stay if the floor would rise above the generation in which the node was last running', () => {
+  it('are kept if dropping them would raise the floor above the generation in which the node last ran', () => {
     expect(
       count(
         pruned(
@@ -164,7 +164,7 @@ describe("a recipient's grant counters", () => {
     ).toBe(100);
   });
 
-  it('stay if their generation lies in the future', () => {
+  it('are kept if they cover a checkpoint generation that the node has not reached', () => {
     const estate = pruned(rising, 100, 10);
     expect([estate.floor, count(estate)]).toEqual([10, 91]);
   });

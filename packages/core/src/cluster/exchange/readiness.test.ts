@@ -40,7 +40,7 @@ it('a node requests space only once it has stopped waiting for guardians', () =>
   expect(requests(node.advance(1))).toHaveLength(1);
 });
 
-it('a node that stops waiting for guardians accepts a deferred grant, and warns', () => {
+it('a new node that has waited 3 s for guardians accepts a deferred grant without them, and warns', () => {
   const node = thirdMember();
   node.connect('a');
   expect(node.receive('a', grant)).not.toContain('a: ack 1');
@@ -50,7 +50,7 @@ it('a node that stops waiting for guardians accepts a deferred grant, and warns'
   );
 });
 
-it('a node keeps waiting for guardians while two other members are connected', () => {
+it('a new node without guardians neither requests nor accepts space while two other members are connected', () => {
   const node = thirdMember();
   const said = [...node.connect('a', 'b'), ...node.advance(10_000), ...node.receive('a', grant)];
   expect(requests(said)).toEqual([]);

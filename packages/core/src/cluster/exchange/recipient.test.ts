@@ -54,7 +54,7 @@ describe('case 2: a grant whose counter was already accepted (k <= in)', () => {
     expect(node.receive('a', grant(1))).toEqual(['a: ack 1', 'persist', 'gossip']);
   });
 
-  it('proves a rollback of the donor if its record is new and contradicts the set', () => {
+  it('raises the alarm "rolled-back" if its record is new and contradicts the replicated set', () => {
     const node = recipient();
     node.receiveGossip(grantRecord(blocks[1], 'c'));
     expect(node.receive('a', grant(1, grantRecord(blocks[1], 'b')))).toEqual(['alarm rolled-back']);
@@ -208,7 +208,7 @@ it('a recipient accepts a grant while it is leaving', () => {
   expect(node.receive('a', grant(2))).toContain('a: ack 2');
 });
 
-it('a recipient with a wiped run directory accepts a grant, unless it ends a handover', () => {
+it('a recipient with a wiped run directory accepts ordinary grants, but not the grant of a VM handover', () => {
   const node = recipient();
   node.applyRaw({ type: 'wiped', pool: 'default', prefix: '10.0.0.0/26', lost: 'notes' });
   const handover = { ...grant(2), promisedTo: { member: node.estate.member, id: 'vm' } };

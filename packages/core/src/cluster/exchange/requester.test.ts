@@ -120,7 +120,7 @@ describe('a node without space', () => {
 });
 
 describe('an unsuccessful round of requests', () => {
-  it('does not keep a node joining if the pool is full', () => {
+  it('lets a joining node become ready without space if the pool is full', () => {
     const node = newcomer(['a']);
     expect(phaseOf(node.turn().state, 2)).toBe('joining');
     for (let round = 0; round < 30; round += 1) {
@@ -251,7 +251,7 @@ describe('a refusal that says "rolled-back"', () => {
     expect(node.alarms).toEqual([]);
   });
 
-  it('is disputed, with an alarm, if the requester knows of fewer grants than the donor', () => {
+  it("makes the requester deny the donor's grant counter and raise an alarm if it knows of fewer grants", () => {
     const node = newcomer(['a']);
     const effects = node.applyRaw({ type: 'message', from: 'a', message: rolledBack(2) });
     const denial = { type: 'request', inCounter: 0, denies: 2 };

@@ -132,7 +132,7 @@ describe('a machine that rejoins as a new member while its old containers run', 
     [0, 'lost', []],
     [2, 'open', []],
   ] as const)(
-    "with %i of them in a block that is %s sends the block's owner %o",
+    'with %i of them in a block in the phase "%s", sends these messages to the block\'s owner: %o',
     (used, phase, told) => {
       connect(other);
       const { view } = turn.env.replica;

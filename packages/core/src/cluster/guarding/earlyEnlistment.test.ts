@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { TestCluster } from '../reducer/testCluster.ts';
 
 // Otherwise an owner could make its guardians synchronize as often as it likes.
-it("a guardian limits how often an owner's early enlistments make it synchronize", () => {
+it('a guardian limits how often it synchronizes because of enlistments for an epoch that it cannot verify yet', () => {
   const cluster = new TestCluster([...'abcdef']);
   const { epoch, members } = cluster.node('a').estate.guardians;
   const [guardian] = members as readonly [(typeof members)[number]];

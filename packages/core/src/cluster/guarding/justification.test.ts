@@ -96,7 +96,7 @@ describe("a guardian refuses another guardian's proposal", () => {
     ['bcexyz', 'd', 25_000, true],
     ['bcxy', 'de', 25_000, true],
   ])(
-    'of the guardians %s while "%s" is down for %i ms: %s',
+    'to change the guardians to %s while "%s" has been down for %i ms (refused: %s)',
     (members, down, silentMs, expected) => {
       const next = {
         epoch: 9,

@@ -165,7 +165,7 @@ describe('a proposer', () => {
     expect(reportedContact(guardian, silent)).toBe('no');
   });
 
-  it('gets no report of contact with the owner if it is the owner', () => {
+  it('that is itself the owner gets promises without a report of contact with the owner', () => {
     expect(withOwnerContact(turn, owner, promise, keptWith(alive))).toEqual(promise);
   });
 

@@ -68,7 +68,7 @@ describe('a node considers itself recently partitioned', () => {
     expect(hasJustReconnected(node.turn())).toBe(true);
   });
 
-  it('only by its permanent peers in a large cluster, and not by other new connections', () => {
+  it('in a large cluster only if its permanent peers have just reconnected, not if other members have', () => {
     const node = bootedNode({ tuning: { ...tuning, meshUpTo: 4, neighbours: 2 } });
     const many = Array.from({ length: 40 }, (_, at) => `m${at}`);
     node.receiveGossip(...announcements('a', ...many));

@@ -44,7 +44,7 @@ describe('a node stays connected', () => {
     expect(peersOf(node)).not.toContain('a');
   });
 
-  it('to the guardians of its register, which it draws from all and connects to', () => {
+  it('to the guardians that it draws from all members, and then moves its register to them', () => {
     const node = drawing();
     node.receiveGossip(...announcements('a', ...many));
     node.advance(1_200);

@@ -136,7 +136,7 @@ describe('a proposer that meets unseeded guardians', () => {
     expect(work.waits(300)).toEqual(asks(owner));
   });
 
-  it('counts each once, and only for the same register, epoch and store', () => {
+  it('ignores a repeated "unseeded" answer, and one for another register, epoch or store', () => {
     const work = knowing();
     work.unseeded('g');
     work.unseeded('g');

@@ -25,7 +25,7 @@ describe('a recovery case', () => {
     ]);
   });
 
-  it('is forwarded by a non-guardian if it collects grants, but not if it reclaims or settles', () => {
+  it('on a non-guardian becomes a forwarded request if it collects grants, and otherwise does not open', () => {
     const { state } = knowing([], 'g').turn();
     const turn = knowing([], 'g').turn();
     const isOpen = (['reclaim', 'settle', 'collect'] as const).map((kind) => openCase(turn, kind));
@@ -46,7 +46,7 @@ describe('a recovery case', () => {
     expect(openCase(knowing([owner]).turn(), 'collect')).toBe(false);
   });
 
-  it('keeps the hold-down once any repetition of its forget lacks --now', () => {
+  it('for a repeated forget skips the hold-down only if every repetition had --now', () => {
     const turn = knowing().turn();
     const now = (isNow: boolean): boolean | undefined => {
       startRecovery(turn, owner, 'forget', { now: isNow });
@@ -55,7 +55,7 @@ describe('a recovery case', () => {
     expect([now(true), now(true), now(false), now(true)]).toEqual([true, true, false, false]);
   });
 
-  it('is the only one for its register, and only a forget replaces it', () => {
+  it('is not replaced by another case for the same register, unless that one is a forget', () => {
     const node = knowing();
     const kinds = (['collect', 'reclaim', 'forget', 'settle'] as const).map((kind) => {
       expect(openCase(node.turn(), kind)).toBe(true);

@@ -56,7 +56,7 @@ describe('a forget', () => {
     expect(next()).toBe('done');
   });
 
-  it('pauses for seconds while it waits for another heir, whose writes its reads would outbid', () => {
+  it("pauses for seconds while it waits for another heir, so that its reads do not disrupt that heir's writes", () => {
     const turn = heir().turn();
     describeNextStep(turn, 'forget', decidedCell({ sealed: true, outbox: [onItsWay('h')] }));
     expect(turn.state.recoveries.get(owner)?.pauseMs).toBeGreaterThan(2_000);

@@ -85,7 +85,7 @@ it('a donor reads the register of a dead recipient once per reclaim delay', () =
   expect([10, 5, 5].map((each) => caseAfter(node, each))).toEqual(['lookUp', undefined, 'lookUp']);
 });
 
-it('a forwarded forget adopts the signed order of a repeated command', () => {
+it('a node attaches a signed order to a forget that it forwards to a guardian', () => {
   const node = bootedNode();
   node.preload(guardiansProof(owner, setOf(2, 'h', 'i', 'j')));
   startRecovery(node.turn(), owner, 'forget');

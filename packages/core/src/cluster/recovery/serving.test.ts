@@ -98,7 +98,7 @@ describe('a forwarded request', () => {
 });
 
 describe('a guardian that gets a forwarded request', () => {
-  it("to read opens a recovery case, and records the requester's grant counter", () => {
+  it("to read a register opens a recovery case, and records the requester's grant counter", () => {
     const turn = guardian().turn();
     expect(asked(turn, 'b', { want: 'read', accepted: 7 })).toEqual([]);
     expect(turn.state.recoveries.get('b')).toMatchObject({
@@ -107,7 +107,7 @@ describe('a guardian that gets a forwarded request', () => {
     });
   });
 
-  it('to read shortens the pause of its existing recovery case', () => {
+  it('to read a register shortens the pause of its existing recovery case', () => {
     const turn = guardian().turn();
     startRecovery(turn, 'b', 'collect', { delayMs: 60_000 });
     asked(turn, 'b', read);
@@ -115,7 +115,7 @@ describe('a guardian that gets a forwarded request', () => {
     expect(turn.state.recoveries.get('b')?.nextAtMs).toBe(nowMs + turn.state.tuning.registerMs);
   });
 
-  it('to forget opens a recovery case, and records which node awaits the result', () => {
+  it('to forget a member opens a recovery case, and records which node awaits the result', () => {
     const turn = guardian().turn();
     expect(asked(turn, 'b', forget)).toEqual([]);
     const { order } = forget as Extract<Errand, { want: 'forget' }>;
@@ -123,7 +123,7 @@ describe('a guardian that gets a forwarded request', () => {
     expect(turn.state.recoveries.get('b')).toMatchObject(expected);
   });
 
-  it('to forget discards an unauthorized order, so that it cannot displace a valid one', () => {
+  it('to forget a member discards an unauthorized order, so that it cannot displace a valid one', () => {
     const turn = guardian().turn();
     const order = signOrder(network, fakeSigner('eve'), 'b');
     asked(turn, 'b', { want: 'forget', now: false, order });

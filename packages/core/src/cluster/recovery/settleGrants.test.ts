@@ -98,7 +98,7 @@ it('a donor completes a take-back whose record is in force, but only once the re
   expect(endWith({ ...shown, record: '1'.repeat(64) })).toEqual([false, undefined]);
 });
 
-it("a donor takes back nothing below the floor of the recipient's register", () => {
+it("a donor does not take back a grant that is below the recipient's generation floor", () => {
   const below = (told: readonly OutboxEntry[]): Turn => {
     const turn = turnWith(told, 0);
     sliceOf(turn.state, 'recovery').endedRegisters.set(gone, {

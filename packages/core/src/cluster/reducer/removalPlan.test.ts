@@ -14,13 +14,13 @@ function aloneFor(ms: number) {
   return node.turn();
 }
 
-it('names all unreachable members in a force-forget', () => {
+it('a removal plan for one lost member force-forgets all unreachable members together', () => {
   expect(planRemoval(aloneFor(1_000), { lost: ['b'] }).steps).toMatchObject([
     { action: 'force-forget', members: ['b', 'c'], waitMs: 0, risk: 'split' },
   ]);
 });
 
-it('force-forgets the forgotten guardians without which another member has no quorum', () => {
+it('a removal plan force-forgets already forgotten guardians if another member has no quorum without them', () => {
   const node = bootedNode();
   node.receiveGossip(...announcements('b', 'c', 'd'), guardiansProof('b', setOf(2, 'b', 'c', 'd')));
   node.receiveGossip(sealProof('c'), sealProof('d'));
@@ -31,11 +31,11 @@ it('force-forgets the forgotten guardians without which another member has no qu
   });
 });
 
-it('removes no member whose agent answers', () => {
+it('a removal plan has no steps if the agent of an unreachable member still answers', () => {
   expect(planRemoval(aloneFor(1_000), { answering: ['c'] }).steps).toEqual([]);
 });
 
-it('plans and advises no removal while a live member is unknown', () => {
+it('a node plans no removal, and advises catching up, while it does not know one of the live members', () => {
   const node = aloneFor(600_000);
   const live = ['b', 'newer'];
   expect(planRemoval(node, { live })).toMatchObject({ steps: [], unknown: ['newer'] });
@@ -48,7 +48,7 @@ it.each([
   [60_000, ['b', 'c'], 1],
   [60_000, ['b'], 0],
   [5_000, ['b', 'c'], 0],
-])('after %i ms with %j destroyed, a program may take %i steps', (ms, lost, count) => {
+])('after %i ms alone, with the machines %j destroyed, %i removal steps may run without an operator', (ms, lost, count) => {
   expect(unattendedSteps(planRemoval(aloneFor(ms), { lost }).steps, new Set(lost))).toHaveLength(
     count,
   );

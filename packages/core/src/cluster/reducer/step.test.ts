@@ -136,7 +136,7 @@ describe('the order of the stages in a step ensures that', () => {
     expect(kept()).toHaveLength(1);
   });
 
-  it('an heir sends its census before it answers the census itself', () => {
+  it('an heir sends its census request to other members before it stores its own reply', () => {
     const node = bootedNode();
     node.receiveGossip(...announcements('a', 'b', 'x'));
     node.connect('b');

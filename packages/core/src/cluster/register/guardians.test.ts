@@ -32,7 +32,7 @@ describe('the guardians of a register', () => {
     ['a b c d', '3: a b c d'],
     ['a b c d e', '4: b c d e'],
   ])(
-    "among the members %s are, after the epoch number, %s (empty: the owner's store)",
+    'in a cluster of %s are "%s" (epoch: guardians, or none if only the owner stores it)',
     (members, expected) => {
       expect(guardiansOf(new TestCluster(members.split(' ')))).toBe(expected);
     },
@@ -50,7 +50,7 @@ describe('the guardians of a register', () => {
     expect(guardiansOf(cluster)).not.toContain(away);
   });
 
-  it('shrink to three, which survive no rollback, only after the reclaim delay', () => {
+  it('shrink from four to three only after the lost one has been unreachable for the reclaim delay', () => {
     const cluster = new TestCluster([...'abcd'], tuning);
     cluster.down('d');
     cluster.advance(4 * minute);

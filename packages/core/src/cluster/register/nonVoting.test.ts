@@ -114,7 +114,7 @@ it.each(['promised', 'lacks', 'nonce', 'invalid'] as const)(
   },
 );
 
-it('a guardian that has stopped voting counts only if the set names it with the same store id', () => {
+it('a guardian no longer counts as having stopped voting once the guardian set lists it with a new store id', () => {
   recordVotingStatus(turn, set, refusal('abstains'));
   recordVotingStatus(turn, set, { ...vote, guardian: b });
   nowMs += patienceMs;

@@ -46,7 +46,7 @@ describe("in a census, a node's register", () => {
     expect(hasLostQuorum(turn, [])).toBe(true);
   });
 
-  it('is judged by its latest guardians if they changed while the node was suspended', () => {
+  it('has its quorum counted among its latest guardians if they changed while the node was suspended', () => {
     const node = waiting();
     const next = setOf(3, 'd', 'e', 'f', 'g');
     const moved = certificateOf({ network, owner: founder, set: four, next });
@@ -63,7 +63,7 @@ describe("in a census, a node's register", () => {
     expect(hasLostQuorum(bootedNode().turn(), ['b', 'c'])).toBe(false);
   });
 
-  it('is reported with the last epoch that the node knows of', () => {
+  it('is reported as having lost its quorum in the last epoch that the node knows of', () => {
     expect(signLostQuorum(waiting().turn())).toMatchObject({
       member: founder,
       epoch: 2,
@@ -72,7 +72,7 @@ describe("in a census, a node's register", () => {
     expect(signLostQuorum(bootedNode().turn()).epoch).toBe(1);
   });
 
-  it('is reported with a later epoch if the node was already enlisted for that one', () => {
+  it('is reported as having lost its quorum in the next epoch if the node was already enlisted for it', () => {
     const node = new TestNode({ past: { guardians: four } });
     const guardian = { member: founder, store: 'sa' };
     node.start({ acceptors: [enlistedRecord(founder, guardian, setOf(3, 'a', 'b', 'c'), four)] });

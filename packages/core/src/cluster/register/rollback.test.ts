@@ -81,7 +81,7 @@ describe('a start without guardians', () => {
     expect(read.mock.calls).toEqual([[entryId(own)]]);
   });
 
-  it('reads no entry of other members', () => {
+  it('reads no entries of other members when it checks for a rollback', () => {
     const node = new TestNode();
     node.preload(...others);
     const read = vi.spyOn(node.replica, 'get');

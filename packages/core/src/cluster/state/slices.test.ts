@@ -31,7 +31,7 @@ describe("a node's state", () => {
     expectTypeOf<NodeState>().not.toHaveProperty('requests');
   });
 
-  it('can be changed by the module that owns the slice', () => {
+  it('is writable through sliceOf, for the fields of that slice', () => {
     expectTypeOf<Assignable<Slices['blocks']>>().toEqualTypeOf<
       | 'quarantined'
       | 'isInDoubt'

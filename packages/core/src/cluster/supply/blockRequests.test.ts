@@ -65,7 +65,7 @@ test.each([
   },
 );
 
-test('one write opens enough blocks for all ADDs that wait, and a repeated count opens no more', () => {
+test('one write opens enough blocks for all waiting ADDs, and repeating their request opens at most one more', () => {
   const { wish, state } = founderOf('10.0.0.0/16', 26);
   const before = state.nextWrite;
   expect(wish({ count: 1_000 })).toHaveLength(15);

@@ -68,7 +68,7 @@ describe('the supply plan', () => {
     expect(plan([block], { ...state, blocks: new Map() }).open).toEqual([block]);
   });
 
-  it('4: a survey replaces urgent requests while all owners answer it', () => {
+  it('4: a node sends no urgent request during a survey, unless an owner does not answer the survey', () => {
     const times = { wishedAtMs: nowMs, nextAtMs: nowMs, isRepeated: true };
     const search = { pool: pool.name, excluded: [], slow: new Map(), hasSilent: false, ...times };
     const state = { ...waiting, searches: ofPool(search) };

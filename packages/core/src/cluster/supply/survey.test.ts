@@ -130,7 +130,7 @@ it.each([
   [60, false],
   [61, true],
 ])(
-  'withheld and excluded addresses add up: with %i in use, a survey starts: %s',
+  'withheld and excluded addresses both count towards a full block: with %i in use, a survey starts: %s',
   (used, isFull) => {
     const prefix = '10.0.0.64/26';
     const node = bootedNode({ member: 'b' });
@@ -171,7 +171,7 @@ it('an heir whose only free addresses are in hold-down says when that ends', () 
 it.each([
   [false, '`hedgerow pool grow lan CIDR`'],
   [true, '`hedgerow pool set lan range+=FIRST-LAST`'],
-])('a full pool (with ranges: %s) is extended with %s', (hasRanges, command) => {
+])('the message for a full pool (with ranges: %s) suggests %s', (hasRanges, command) => {
   const args = { pool: 'lan', free: 0, isRestricted: false, hasRanges };
   expect(waiting('space', 'full', args).message).toContain(command);
 });

@@ -208,7 +208,7 @@ describe('a node with an adaptive low watermark', () => {
     expect(solo.free).toBeLessThan(defaultTuning.highFree + 64);
   });
 
-  test('keeps an empty block open while it has a previous address', () => {
+  test('keeps an empty block open while it contains the previous address of a container', () => {
     const solo = new Solo({ withdrawAfterMs: 60_000 }, lateMs);
     for (let second = 0; second < 30; second++) solo.second(20);
     const all = [...solo.blocks.keys()];
